@@ -171,6 +171,7 @@ nav:
       - reference/placement.md
       - reference/collections.md
       - reference/sdks.md
+      - reference/themis-client.md
       - reference/documents.md
       - reference/schemas.md
       - reference/indexes.md

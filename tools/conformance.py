@@ -24,6 +24,9 @@ from tools.sdks import SDKS, SERVER
 
 _ADAPTERS = tree.CONFORMANCE / "adapters"
 _CLUSTER_SUITE = "scenarios/live-cluster/"
+_FULL_RUN_ONLY = "scenarios/concurrency-cluster/"
+# With two processors, CompletableFuture bypasses the common pool.
+_JVM = (*bootstrap.BRIEF_JVM, "-XX:ActiveProcessorCount=8")
 _RUNNER = str(tree.VENV / "bin" / "themis-conformance")
 
 
@@ -69,6 +72,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def sampled_suites(sdk: str) -> list[str]:
     """Return the filters for an SDK's share of the suites: in a sample, each suite tests one SDK."""
     every = [f"{suite.layer}/{suite.name}/" for suite in features.suites(tree.CONFORMANCE / "cases")]
+    every.remove(_FULL_RUN_ONLY)
     return every[(SDKS.index(sdk) + matrices.ROTATION) % len(SDKS) :: len(SDKS)]
 
 
@@ -78,7 +82,7 @@ def adapter(sdk: str) -> list[str]:
     return {
         "python": [str(tree.PYTHON), str(folder / "adapter.py")],
         "javascript": ["node", str(folder / "adapter.mjs")],
-        "java": ["java", *bootstrap.BRIEF_JVM, "-jar", str(folder / "target" / "adapter.jar")],
+        "java": ["java", *_JVM, "-jar", str(folder / "target" / "adapter.jar")],
     }[sdk]
 
 

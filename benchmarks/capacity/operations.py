@@ -11,7 +11,7 @@ from typing import Any, Final
 from benchmarks import clusters
 from benchmarks.capacity import mails
 from benchmarks.servers import ServerError
-from themis import RetryBudget, RetryPolicy, ThemisClient
+from themis import ThemisClient
 from tools import node_keys, tree
 from tools.cluster import forming, usage
 from tools.cluster import process as nodes
@@ -19,8 +19,6 @@ from tools.cluster.state import ClusterState, NodeState
 
 _TIMEOUT_S: Final = 4 * 3600
 _REQUEST_TIMEOUT_S: Final = 120
-_RETRY: Final = RetryPolicy(retries_max=20)
-"""Several nodes share the cores and the disk, and may hold elections under a load."""
 _DELETES_PER_BATCH: Final = 1000
 _POLL_S: Final = 0.2
 _FREED_TIMEOUT_S: Final = 300
@@ -168,8 +166,8 @@ class CapacityOperations:
         return any(node["node_id"] == node_id and node["health"] == "down" for node in listing["items"])
 
     def client(self) -> ThemisClient:
-        """Return a new client that outlasts elections."""
-        return ThemisClient(self.endpoints, timeout=_TIMEOUT_S, retry=_RETRY, retry_budget=RetryBudget(reserve=1000))
+        """Return a new client whose timeout outlasts bulk operations."""
+        return ThemisClient(self.endpoints, timeout=_TIMEOUT_S)
 
     def _get(self, path: str, node: NodeState | None = None) -> Any:
         deadline_s = time.monotonic() + _REQUEST_TIMEOUT_S

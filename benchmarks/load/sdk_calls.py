@@ -46,7 +46,7 @@ class SdkLoad:
     def __init__(self, endpoints: Sequence[str], token: str, keys: Sequence[str]) -> None:
         self._runner = asyncio.Runner(loop_factory=uvloop.new_event_loop)
         self._transport = _CountingTransport(tls=None, pool_size=64, connect_timeout_s=5)
-        self._client = AsyncThemisClient(endpoints, "bench", max_retries=0, token=token, transport=self._transport)
+        self._client = AsyncThemisClient(endpoints, "bench", token=token, transport=self._transport)
         self._entities = [(key, json.loads(documents.document(index))) for index, key in enumerate(keys)]
 
     def run(self, callers: int, write_share: float, duration_s: float, seed: int) -> Throughput:

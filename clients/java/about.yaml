@@ -9,24 +9,21 @@ package: themis-java
 language: java
 about: "The Java SDK of ThemisDB: blocking and asynchronous, null-marked, with shard-aware routing."
 first_steps: |
-  import dev.themisdb.client.CollectionHandle;
-  import dev.themisdb.client.ThemisClient;
-  import java.util.Map;
+  import dev.themisdb.client.*;
 
   class FirstSteps {
     record User(String name, int age) {}
 
     public static void main(String[] arguments) {
-      try (ThemisClient db = new ThemisClient("http://127.0.0.1:8080")) {
-        CollectionHandle users = db.collection("users");
-        users.put("alice", Map.of("name", "Alice", "age", 30));
-        System.out.println(users.get("alice"));
-        users.patch("alice", Map.of("age", 31));
-        String query = "FOR u IN users FILTER u.age > @age RETURN u";
-        for (User user : db.query(query, User.class, Map.of("age", 25))) {
+      try (Database db = Themis.connect("http://127.0.0.1:8080")) {
+        DocumentCollection<User> users = db.collection("users", User.class);
+        users.put("alice", new User("Alice", 30));
+        users.update("alice", new Update().inc("age", 1));
+        System.out.println(users.get("alice")); // Optional[User[name=Alice, age=31]]
+        for (User user : users.find(Filters.gt("age", 25))) {
           System.out.println(user.name());
         }
-        System.out.println(users.delete("alice"));
+        System.out.println(users.delete("alice")); // true
       }
     }
   }
@@ -35,24 +32,24 @@ needs: |
   `dev.themisdb:themis-java:0.7.0`, the module `dev.themisdb.client`.
 concurrency_title: CompletableFuture
 concurrency: |
-  `AsyncThemisClient` has the same methods, which return a `CompletableFuture`; cancelling it aborts the request:
+  `Themis.connectAsync` gives the same methods, which return a `CompletableFuture`; cancelling it aborts the request:
 
   ```java
-  AsyncThemisClient db = new AsyncThemisClient("http://127.0.0.1:8080");
+  AsyncDatabase db = Themis.connectAsync("http://127.0.0.1:8080");
   db.collection("users").put("alice", Map.of("name", "Alice"))
-      .thenCompose(written -> db.query("FOR u IN users RETURN u.name", String.class))
+      .thenCompose(written -> db.query("FOR u IN users RETURN u.name", Map.of()))
       .thenAccept(System.out::println);
   ```
 by_urn: ...ByUrn
 client_namespace: .namespace(...)
 call_namespace: ReadOptions.builder().namespace(...)
-condition: "`put(..., WriteOptions.ifVersion(version))`"
+condition: "`put(..., WriteOptions.ifVersion(rev))`"
 creation: "`WriteOptions.ifNew()`"
 not_modified: |
   `getEntityIfNoneMatch(..., VersionMatch.of(version))` returns a `ConditionalRead`, which reports whether your copy is current.
 batch_get: |
   `batchGet` returns an iterable of documents, with an empty `Optional` for each missing one.
-transaction: "`db.transaction()` is one attempt, whose `commit()` throws `TransactionConflictException`."
+transaction: "`client.transaction()` is one attempt, whose `commit()` throws `TransactionConflictException`."
 bounded: "`ReadOptions.bounded(Duration.ofMillis(500))`"
 eventual: "`ReadOptions.eventual()`"
 places: "`datacenter` (and `rack`)"
@@ -60,34 +57,36 @@ session_token: "`sessionToken()`"
 merge_session: "`mergeSession(token)`"
 no_sessions: "`sessions(false)`"
 json: |
-  Write an `ObjectNode`, a `Map`, or any object that Jackson serializes as a JSON object. Reads return a tree, or the `Class` or
-  `TypeReference` that you pass; `db.collection("users", User.class)` is a typed handle. Numbers keep all their digits, and `java.time`
-  values are ISO 8601 strings (use `DatetimeFormat.MILLISECONDS`). NaN, infinities and lossy conversions throw `EncodingException`.
+  A document is a `Map`, or a record or class that Jackson supports. Numbers keep all their digits, times are stored as ISO 8601 strings
+  and durations as seconds. A field's `@JsonFormat` or serializer also applies in filters and updates. NaN, infinities and lossy
+  conversions throw `EncodingException`.
 options: |
-  `new ThemisClient(url)` uses the defaults; the URL defaults to the environment variable `THEMIS_URL`, or `http://127.0.0.1:8080`.
-  `ThemisClient.builder()` has `endpoints`, `discover`, `namespace`, `timeout`, `maxRetries`, `token`, `tls`, `hooks`, `transport`,
-  `poolSize`, `connectTimeout`, `retry`, `retryBudget`, `idempotencyKeys`, `refreshInterval`, `userAgent`, `parallel`,
-  `consistency`, `maxLag`, `datacenter`, `rack`, `sessions`, `model`, `recommended`, `datetimes` and `objectMapper`; see its Javadoc. Times are
-  `Duration`s. Calls take their options last: `ReadOptions`, `WriteOptions`, `CallOptions`, `FindOptions` or `QueryOptions`.
-  `token` is a string or a supplier that is called again once on 401; the default is `THEMIS_TOKEN`. `user` and `password` log in instead.
-  One client serves all threads of a process.
+  `Themis.connect()` uses the environment variable `THEMIS_URL`, or `http://127.0.0.1:8080`. `ConnectOptions.builder()` has `namespace`,
+  `timeout`, `consistency`, `maxLag`, `token`, `user`, `password`, `tls`, `datacenter`, `rack`, `discover`, `hooks`, `poolSize`, `retry`,
+  `transport` and `objectMapper`; see its Javadoc. Times are `Duration`s. Calls take an option object last, such as `WriteOptions` or `FindOptions`.
+  `token` is a string or a supplier that is called again once on 401; the default is `THEMIS_TOKEN`. One database serves all threads of a process.
 hooks: |
   `hooks(...)` takes objects with some of `onRequestStart`, `onRequestRetry`, `onRequestEnd`. For OpenTelemetry:
   `io.opentelemetry:opentelemetry-api` and `dev.themisdb.client.otel.OpenTelemetryHooks`.
 testing: |
-  `dev.themisdb.client.testing` runs a real node in a temporary directory:
+  `dev.themisdb.client.testing` has a JUnit 5 extension, which gives each test an empty namespace on a real node:
 
   ```java
-  try (LocalNode node = LocalNode.start(); ThemisClient db = node.client()) {
-    db.collection("users").put("alice", Map.of("name", "Alice"));
+  @ExtendWith(ThemisExtension.class)
+  class UsersTest {
+    @Test
+    void startsEmpty(Database db) {
+      assertEquals(0, db.collection("users").count());
+    }
   }
   ```
 
   `transport(...)` accepts a custom transport, such as a fake that responds from a function:
 
   ```java
-  FakeTransport transport = new FakeTransport(request -> Responses.json(200, Map.of("name", "Alice")));
-  ThemisClient client = ThemisClient.builder().endpoints("http://fake").transport(transport).build();
+  Response alice = Responses.json(200, Map.of("name", "Alice"), Map.of("ETag", "\"1\""));
+  FakeTransport transport = new FakeTransport(request -> alice);
+  Database db = Themis.connect("http://fake", ConnectOptions.builder().transport(transport).build());
   ```
 built: |
   Routing, retries and backoff are implemented once, without I/O, in `core`; the two clients differ only in the driver that

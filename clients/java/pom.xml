@@ -76,6 +76,13 @@
       <version>${opentelemetry.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Needed only by ThemisExtension. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <version>${junit.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -212,8 +219,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.2</version>
         <configuration>
-          <!-- LocalNodeTest takes every new node in the temporary directory for its own. -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djava.io.tmpdir=${project.build.directory}"</argLine>
+          <!-- LocalNodeTest takes every new node in the temporary directory for its own.
+               With two processors, CompletableFuture would not use the common pool. -->
+          <argLine>-XX:ActiveProcessorCount=8 -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djava.io.tmpdir=${project.build.directory}"</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- OpenTelemetry's SDK for tests has no modules; the package test runs the module as one. -->
           <useModulePath>false</useModulePath>
@@ -283,4 +291,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- In a built checkout, the tests start their nodes with its server. -->
+    <profile>
+      <id>checkout</id>
+      <activation>
+        <property>
+          <name>!env.THEMIS_SERVER</name>
+        </property>
+        <file>
+          <exists>${basedir}/../../.venv/bin/themis-server</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <THEMIS_SERVER>${project.basedir}/../../.venv/bin/themis-server</THEMIS_SERVER>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,6 +1,6 @@
 - name: one-retry-too-many
   about: "The retry limit is exceeded by one."
-  file: dev/themisdb/client/core/RetryLoop.java
+  file: dev/themisdb/client/core/RetryLimiter.java
   find: "if (retries >= retriesMax) {"
   replace: "if (retries > retriesMax) {"
   cases:
@@ -64,7 +64,7 @@
 - name: unsafe-write-repeated
   about: "A write without a key is retried although it may have been applied."
   file: dev/themisdb/client/core/RetryLoop.java
-  find: "boolean repeatable = call.repeatable || !failure.sent();"
+  find: "boolean repeatable = isRepeatable() || !failure.sent();"
   replace: "boolean repeatable = true;"
   cases:
   - scenarios/unsafe-writes/without-a-key-nothing-is-sent-twice[put-closed-after-commit]
@@ -72,7 +72,7 @@
 
 - name: retry-after-ignored
   about: "Retry-After is ignored."
-  file: dev/themisdb/client/core/RetryLoop.java
+  file: dev/themisdb/client/core/RetryLimiter.java
   find: "return retryAfter == null ? backoff : Math.max(backoff, retryAfter);"
   replace: "return backoff;"
   cases:
@@ -356,14 +356,14 @@
 - name: patience-of-items-ignored
   about: "The retry delay of a batch item is ignored."
   file: dev/themisdb/client/core/BatchRun.java
-  find: "RetryLoop.waitNanos(core, retries, results.retryAfterNanos(pending))"
-  replace: "RetryLoop.waitNanos(core, retries, null)"
+  find: "Long retryAfter = results.retryAfterNanos(pending);"
+  replace: "Long retryAfter = null;"
   cases:
   - scenarios/batches/an-item-that-asks-for-patience-gets-it[put]
 
 - name: waits-left-away
   about: "There is no backoff between attempts."
-  file: dev/themisdb/client/core/RetryLoop.java
+  file: dev/themisdb/client/core/RetryLimiter.java
   find: "return (long) (core.uniform.getAsDouble() * cap);"
   replace: "return (long) core.uniform.getAsDouble() * (long) cap;"
   cases:

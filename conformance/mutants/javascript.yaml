@@ -1,8 +1,8 @@
 - name: one-retry-too-many
   about: The retry limit is exceeded by one.
-  file: core.ts
-  find: "if (state.retries >= (call.retriesMax ?? policy.retriesMax)) {"
-  replace: "if (state.retries > (call.retriesMax ?? policy.retriesMax)) {"
+  file: retry_limiter.ts
+  find: "if (this.retries >= retriesMax) {"
+  replace: "if (this.retries > retriesMax) {"
   cases:
   - scenarios/retry-limits/retries-end-at-their-number[none]
   - scenarios/retry-limits/retries-end-at-their-number[three]
@@ -197,8 +197,8 @@
 - name: abort-ignored-while-waiting
   about: "A call that waits for its next attempt cannot be aborted."
   file: core.ts
-  find: "await core.runtime.sleep(nextWait(core, call, state, classified), call.signal);"
-  replace: "await core.runtime.sleep(nextWait(core, call, state, classified), undefined);"
+  find: "await core.runtime.sleep(waitMs, call.signal);"
+  replace: "await core.runtime.sleep(waitMs, undefined);"
   cases:
   - scenarios/cancellation/a-call-that-waits-for-its-next-attempt-can-be-cancelled
 

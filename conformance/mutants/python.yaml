@@ -1,8 +1,8 @@
 - name: one-retry-too-many
   about: The retry limit is exceeded by one.
-  file: themis/core.py
-  find: "if state.retries >= retries_max:"
-  replace: "if state.retries > retries_max:"
+  file: themis/retry_limiter.py
+  find: "elif self.retries >= retries_max:"
+  replace: "elif self.retries > retries_max:"
   cases:
   - scenarios/retry-limits/retries-end-at-their-number[none]
   - scenarios/retry-limits/retries-end-at-their-number[three]

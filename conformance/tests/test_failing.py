@@ -13,6 +13,7 @@ GET: dict[str, Any] = {"call": "get", "args": {"urn": URN}}
 PUT: dict[str, Any] = {"call": "put", "args": {"urn": URN, "data": {"n": 1}}}
 ENTITY = {"urn": URN, "doc": {"n": 1}, "version": 7}
 SLOW = {"faults": [{"do": {"delay_ms": 60}}]}
+START_MANY = {"start": "get", "ref": "all", "repeat": 3, "args": GET["args"], "value": {"n": 1}}
 REFUSED = {"faults": [{"times": "always", "do": {"answer": {"code": "no_leader"}}}]}
 
 
@@ -26,6 +27,16 @@ SCENARIOS: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
         steps({**GET, "value": {"n": 1}}),
         steps({**GET, "value": {"n": 2}}),
         "steps[0].value.n is 1; expected 2",
+    ),
+    "many started calls": (
+        steps({**START_MANY, "may_fail": "api"}, server=REFUSED),
+        steps({**START_MANY, "may_fail": "closed"}, server=REFUSED),
+        "3 of 3 calls failed",
+    ),
+    "acknowledged calls": (
+        steps(START_MANY, {"wait": "all"}, {**GET, "acknowledged": "all", "value": {"n": 1}}, wire={"count": 6}),
+        steps(START_MANY, {"wait": "all"}, {**GET, "acknowledged": "all", "value": {"n": 2}}),
+        "steps[2]#0.value.n is 1; expected 2",
     ),
     "an unexpected member": (
         steps({**GET, "value": {"$$subset": {}}}),

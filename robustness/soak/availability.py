@@ -31,6 +31,9 @@ from tools.cluster.state import ClusterError
 
 RATE_PER_S: Final = 100.0
 _COLLECTION: Final = "soak"
+_CALLS_IN_FLIGHT: Final = 500
+_SATURATED_EVENTS: Final = ("kill", "freeze")
+"""They are played once more, because at the steady rate a fault hits only a few calls."""
 _BEFORE_S: Final = 2.0
 _AFTER_S: Final = 5.0
 """The load goes on while leaders return to the recovered node."""
@@ -54,6 +57,8 @@ def run(events: Sequence[Event], rate_per_s: float, out: Path, *, may_skip: bool
                 wait_recovered(context.cluster)
                 # A new loop each time, because only new threads follow this one into a network namespace.
                 asyncio.run(_measure(event, replace(context, notes=[]), load, report))
+                if event.name in _SATURATED_EVENTS:
+                    asyncio.run(_saturate(event, replace(context, notes=[]), report))
     except _RUN_ERRORS as error:
         report.verdicts.append(verdict("run", [repr(error)], 1))
     if report.skipped and not may_skip:
@@ -83,6 +88,22 @@ def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[Fa
                 proxy.stop()
             if context.network is not None:
                 context.network.leave()
+
+
+async def _saturate(event: Event, context: FaultContext, report: AvailabilityReport) -> None:
+    async with AsyncThemisClient(context.cluster.endpoints) as db:
+        await db.create_collection("saturation", "document")
+        collection, stop, load = db.collection("saturation"), asyncio.Event(), OpenLoop(report.rate_per_s)
+        sending = asyncio.create_task(load.saturate(collection, _CALLS_IN_FLIGHT, stop))
+        try:
+            await asyncio.sleep(_BEFORE_S)
+            await event.play(context)
+        finally:
+            stop.set()
+            calls = await sending
+        for one in (calls, await load.verify(collection)):
+            report.verdicts.append(replace(one, checker=f"{event.name}, saturated: {one.checker}"))
+        await db.drop_collection("saturation")  # its data would slow the recovery from later events
 
 
 async def _measure(event: Event, context: FaultContext, load: OpenLoop, report: AvailabilityReport) -> None:

@@ -60,6 +60,23 @@ class OpenLoop:
             requests += [asyncio.create_task(timed(number)) for number in range(len(requests), due)]
         return await asyncio.gather(*requests)
 
+    async def saturate(self, collection: AsyncCollectionHandle[Any], callers: int, stop: asyncio.Event) -> Verdict:
+        """Keep `callers` calls in flight until `stop` is set. They may be late, but must not fail."""
+        failures: list[str] = []
+
+        async def caller() -> int:
+            calls = 0
+            while not stop.is_set():
+                try:
+                    await (self._read(collection) if calls % 2 and self._acknowledged else self._write(collection))
+                except ThemisError as error:
+                    failures.append(repr(error))
+                calls += 1
+            return calls
+
+        total = sum(await asyncio.gather(*[caller() for _ in range(callers)]))
+        return verdict(f"{callers} calls in flight", failures, total)
+
     async def verify(self, collection: AsyncCollectionHandle[Any]) -> Verdict:
         """Judge the reads since the last call, and read back every write that was ever acknowledged."""
         problems, self._problems = self._problems, []

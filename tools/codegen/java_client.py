@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from tools.codegen.ir import Api
+from tools.codegen.java_facade import emit_java_facade
 from tools.codegen.java_methods import client_source, emit_java_methods
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options
@@ -38,6 +39,7 @@ def emit_java_client(api: Api, root: Path) -> dict[str, str]:
         files[f"{name}.java"] = emit_java_uuids(name, base, [calls[base]], integers=True)
     calls |= {name.removesuffix(".java"): text for name, text in files.items() if name.endswith("Calls.java")}
     files |= {f"Async{name}.java": emit_java_twin(text) for name, text in calls.items()}
+    files |= emit_java_facade(api, root / _FOLDER)
     return {f"{_FOLDER}/{name}": text for name, text in files.items()}
 
 

@@ -8,7 +8,7 @@ options, and `CallOptions` (of reads `ReadOptions`) last. `core/RequestBuilder.j
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
@@ -21,7 +21,7 @@ from tools.codegen.java_options import Option, emit_options
 from tools.codegen.java_text import component_name, constant_name, file_head, javadoc, listed, quoted, running
 from tools.codegen.methods import Argument, Method, Place, read_methods
 
-__all__ = ["client_source", "emit_java_methods"]
+__all__ = ["JavaMethod", "client_source", "emit_java_methods"]
 
 _CLIENT: Final = "dev.themisdb.client"
 
@@ -101,14 +101,14 @@ _NAME_PATTERN: Final = "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$"
 
 def emit_java_methods(api: Api) -> dict[str, str]:
     """Return the sources, by their file names."""
-    methods = [_Method(api, method) for method in read_methods(api)]
+    methods = [JavaMethod(api, method) for method in read_methods(api)]
     files: dict[str, str] = {}
     below = _ROOT
     for group in _GROUPS:
         mine = [each for each in methods if _group(each.operation) is group]
         files[f"{group.name}.java"] = _calls(api, group.name, below, group.about, mine)
         below = group.name
-    handles = [_Method(api, each.method, of_handle=True) for each in methods if each.method.collection is not None]
+    handles = [JavaMethod(api, each.method, of_handle=True) for each in methods if each.method.collection is not None]
     below = _HANDLE_ROOT
     for group in _GROUPS:
         if of_group := [each for each in handles if _group(each.operation) is group]:
@@ -122,7 +122,7 @@ def emit_java_methods(api: Api) -> dict[str, str]:
     return files
 
 
-def _calls(api: Api, name: str, below: str, about: str, methods: Sequence[_Method]) -> str:
+def _calls(api: Api, name: str, below: str, about: str, methods: Sequence[JavaMethod]) -> str:
     overloads = "\n\n".join(overload for each in methods for overload in each.overloads())
     head = f"{javadoc(about)}\nabstract class {name} extends {below} {{\n\n  {name}() {{}}"
     return client_source(api, f"{head}\n\n{overloads}\n}}")
@@ -133,7 +133,9 @@ def _group(operation: Operation) -> _Group:
 
 
 @dataclass(frozen=True)
-class _Method:
+class JavaMethod:
+    """The Java methods of one operation."""
+
     api: Api
     method: Method
     of_handle: bool = False
@@ -141,10 +143,12 @@ class _Method:
 
     @property
     def operation(self) -> Operation:
+        """The operation in the specification."""
         return self.method.operation
 
     @cached_property
     def name(self) -> str:
+        """Its name in Java."""
         return component_name(
             self.method.handle_name if self.of_handle else self.method.name, self.operation.operation_id
         )
@@ -177,6 +181,7 @@ class _Method:
 
     @property
     def options_name(self) -> str:
+        """The class of its optional arguments."""
         return _OPTIONS.get(self.operation.operation_id, f"{self.name[0].upper()}{self.name[1:]}Options")
 
     @property
@@ -242,14 +247,30 @@ class _Method:
         call = listed(f"return {self.name}(", passed, ");", "    ")
         return f"{self._about(form, last=last)}\n{self._head(form, last=last)}\n{call}\n  }}"
 
-    def _asking(self, form: Sequence[Option]) -> str:
+    def delegations(self, name: str) -> Iterator[str]:
+        """The shortest and the longest form, as methods of `Admin` that call the client's."""
+        forms = list(self._forms())
+        for form in dict.fromkeys((forms[0], forms[-1])):
+            head = listed(f"public {self._result} {name}(", [each.parameter for each in form], ") {", "  ")
+            call = listed(f"return client.{self.name}(", [each.name for each in form], ");", "    ")
+            yield f"{self._about(form, last=False)}\n{head}\n{call}\n  }}"
+
+    def request_factory(self) -> str:
+        """A static method that returns the request unsent."""
+        *_, form = self._forms()
+        parameters = ["String collection", *(each.parameter for each in form)]
+        head = listed(f"static RequestBuilder {self.name}(", parameters, ") {", "  ")
+        lines, _ = self._request(form, f"{self._call_options}.DEFAULT", "collection")
+        return "\n".join([head, *lines, "    return request;", "  }"])
+
+    def _request(self, form: Sequence[Option], options: str, collection: str) -> tuple[list[str], list[str]]:
+        """The statements that build the request, and the arguments of its wrapper."""
         constant = constant_name(self.operation.operation_id, "operationId")
-        options = "options.within(namespace())" if self.of_handle else "options"
         lines = [f"    var request = new RequestBuilder(Operation.{constant}, {options});"]
         switches = []
         for argument in self.method.arguments:
             option = self._option(argument)
-            value = "name()" if self._is_own(argument) else option.sent(None if option in form else self._holder)
+            value = collection if self._is_own(argument) else option.sent(None if option in form else self._holder)
             if argument.derived:
                 value = f"Provisioning.{component_name(argument.derived[0], self.name)}({value}, {argument.derived[1]})"
             if argument.place == "client" or argument is self.method.collection:
@@ -266,6 +287,10 @@ class _Method:
             lines.append(listed("request.member(", given, ");", "    "))
         if self.method.namespace_in_body:
             lines.append("    request.namespace();")
+        return lines, switches
+
+    def _asking(self, form: Sequence[Option]) -> str:
+        lines, switches = self._request(form, "options.within(namespace())" if self.of_handle else "options", "name()")
         about = self._about(form, last=True, whole=True)
         body = "\n".join([*lines, self._answering(switches)])
         return f"{about}\n{self._head(form, last=True)}\n{body}\n  }}"
@@ -286,8 +311,11 @@ class _Method:
         parameters = [each.parameter for each in form]
         if last:
             parameters.append(f"{self._call_options} options")
-        returned = type_text(self.api, self.method.result_type, self.name, is_request=False)
-        return listed(f"public {returned} {self.name}(", parameters, ") {", "  ")
+        return listed(f"public {self._result} {self.name}(", parameters, ") {", "  ")
+
+    @property
+    def _result(self) -> str:
+        return type_text(self.api, self.method.result_type, self.name, is_request=False)
 
     # What it says
 
@@ -358,8 +386,8 @@ def _third_person(summary: str) -> str:
     return f"{verb}{'es' if verb.endswith(('s', 'x', 'ch', 'sh')) else 's'} {rest}"
 
 
-def client_source(api: Api, text: str) -> str:
-    """A source of the client's own package, with what it needs imported."""
+def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable[str] = ()) -> str:
+    """A source with what it needs imported; `classes` are those of the client's package that it may use."""
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
         "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
@@ -371,8 +399,10 @@ def client_source(api: Api, text: str) -> str:
         "Nullable": "org.jspecify.annotations.Nullable",
         "ObjectNode": "com.fasterxml.jackson.databind.node.ObjectNode",
         **{name: f"{_CLIENT}.generated.{name}" for name in ("ErrorCode", "Operation", *models)},
+        **{name: f"{_CLIENT}.{name}" for name in classes},
     }
     # In a comment only what is linked to is meant.
     code = re.sub(r"^ *(?:/\*)?\*.*$", lambda line: " ".join(re.findall(r"@link (\w+)#", line[0])), text, flags=re.M)
     words = set(re.findall(r"\w+", code)) - set(re.findall(r"class (\w+)", code))
-    return f"{file_head((path for name, path in known.items() if name in words), _CLIENT)}\n\n{text}\n"
+    imports = [path for name, path in known.items() if name in words and path != f"{package}.{name}"]
+    return f"{file_head(imports, package)}\n\n{text}\n"

@@ -14,7 +14,7 @@ from typing import Final
 from tools.codegen.java_text import javadoc, listed
 from tools.codegen.source import SpecError
 
-__all__ = ["emit_java_twin", "emit_java_uuids"]
+__all__ = ["METHOD", "emit_java_twin", "emit_java_uuids", "future_of", "parse_method", "with_header"]
 
 _BOXED: Final = {"boolean": "Boolean", "int": "Integer", "long": "Long", "void": "Void"}
 # For each key type: its Javadoc, and its conversion to a string.
@@ -22,7 +22,7 @@ _KEY_TYPES: Final = {
     "UUID": ("the entity's UUID", "key.toString()"),
     "long": ("an integer key or primary key value", "Long.toString(key)"),
 }
-_METHOD: Final = re.compile(
+METHOD: Final = re.compile(
     r"^  (?P<kind>public|abstract) (?P<generic><[^(]+?> )?(?P<result>[\w<>?, ]+?) (?P<name>\w+)\((?P<taken>[^{;]*)\)"
     r"(?P<end> \{|;)$",
     re.MULTILINE,
@@ -48,10 +48,16 @@ class _Method:
         return listed(f"{self.kind} {self.generic}{self.result} {self.name}(", self.taken, f"){self.end}", "  ")
 
 
-def _method(found: re.Match[str]) -> _Method:
+def future_of(result: str) -> str:
+    """Return the type of a future with this result."""
+    return f"CompletableFuture<{_BOXED.get(result, result)}>"
+
+
+def parse_method(found: re.Match[str]) -> _Method:
+    """Read the signature that `METHOD` has matched."""
     taken = " ".join(found["taken"].split())
     # A comma between angle brackets is not the end of a parameter.
-    parameters = re.split(r", (?![^<]*>)", taken) if taken else []
+    parameters = re.split(r", (?!(?:[^<>]|<[^<>]*>)*>)", taken) if taken else []
     return _Method(
         found["kind"], found["generic"] or "", found["result"], found["name"], tuple(parameters), found["end"]
     )
@@ -61,21 +67,18 @@ def emit_java_twin(text: str) -> str:
     """Return the async twin of a class of calls: the same, answered by futures."""
 
     def answered(found: re.Match[str]) -> str:
-        method = _method(found)
+        method = parse_method(found)
         if method.kind == "abstract" and not method.generic:
             return found[0]
         result = method.result
-        if _ITERATOR.search(result):
-            result = _ITERATOR.sub("Async", result)
-        else:
-            result = f"CompletableFuture<{_BOXED.get(result, result)}>"
+        result = _ITERATOR.sub("Async", result) if _ITERATOR.search(result) else future_of(result)
         return _Method(method.kind, method.generic, result, method.name, method.taken, method.end).head()
 
     name = _name_of(text)
     text = _VOID.sub(r"   * @return a future that completes with the call\n   */\n\1return ", text)
-    twin = _ITERATOR.sub("Async", _METHOD.sub(answered, text))
+    twin = _ITERATOR.sub("Async", METHOD.sub(answered, text))
     twin = re.sub(r"\b(?=(?:\w+Calls|ThemisClient)\b)", "Async", twin)
-    return _sourced(name, twin, ["java.util.concurrent.CompletableFuture"])
+    return with_header(name, twin, ["java.util.concurrent.CompletableFuture"])
 
 
 def emit_java_uuids(name: str, below: str, texts: Sequence[str], *, integers: bool = False) -> str:
@@ -89,13 +92,13 @@ def emit_java_uuids(name: str, below: str, texts: Sequence[str], *, integers: bo
     summary = f"Overloads that take the key as a {' or '.join(key_types)}."
     about = javadoc(summary, tags=[("@param <T>", "the document type")] if generic else ())
     text = "\n\n".join([package, "\n".join(imports), f"{about}\n{head}", f"{methods}\n}}\n"])
-    return _sourced(" and ".join(f"{_name_of(each)}" for each in texts), text, ["java.util.UUID"])
+    return with_header(" and ".join(f"{_name_of(each)}" for each in texts), text, ["java.util.UUID"])
 
 
 def _overloads(text: str, key_type: str) -> Iterator[str]:
     description, conversion = _KEY_TYPES[key_type]
-    for found in _METHOD.finditer(text):
-        method = _method(found)
+    for found in METHOD.finditer(text):
+        method = parse_method(found)
         if "String key" not in method.taken:
             continue
         about = _ABOUT.search(text, 0, found.start())
@@ -118,7 +121,7 @@ def _name_of(text: str) -> str:
     return found[1]
 
 
-def _sourced(origin: str, text: str, more: Sequence[str]) -> str:
+def with_header(origin: str, text: str, more: Sequence[str]) -> str:
     """The text with a mark instead of the one it has, and with the imports that it needs."""
     package, *_ = re.findall(r"^package .*;$", text, re.MULTILINE)
     imports = {*re.findall(r"^import (.*);$", text, re.MULTILINE), *more}

@@ -218,7 +218,7 @@ class _Emitter:
         if argument.default is False or (method.operation.operation_id, argument.name) in _FALSE:
             return f"{name} or None"
         if (method.operation.operation_id, argument.name) in _SHAPES:
-            return f"to_json_schema({name})"
+            return f"to_json_schema({name}, self._core.options.formats)"
         if (method.operation.operation_id, argument.name) in RETURNED_FORMS:
             return f'cast("Any", {self._check(name, argument)})'  # the server accepts both forms
         check = self._check(name, argument)

@@ -7,6 +7,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
+from tools.codegen.additions import (
+    emit_java_additions,
+    emit_python_additions,
+    emit_typescript_additions,
+    find_additions,
+)
 from tools.codegen.bundle import bundle
 from tools.codegen.docs_errors import emit_errors_page
 from tools.codegen.docs_http import emit_http_page
@@ -18,17 +24,18 @@ from tools.codegen.java_models import emit_java_models
 from tools.codegen.java_operations import emit_java_operations
 from tools.codegen.operations import read_api
 from tools.codegen.python_errors import emit_errors
+from tools.codegen.python_facade import FACADE, emit_admin, emit_facade_twin
 from tools.codegen.python_methods import emit_handle_methods, emit_methods
 from tools.codegen.python_models import Side, emit_models
 from tools.codegen.python_operations import emit_operations, emit_requests
 from tools.codegen.python_shared import SHARED, copy_for_server
 from tools.codegen.python_text import docstring, format_python
 from tools.codegen.python_twins import emit_twin
-from tools.codegen.released import released_members
+from tools.codegen.released import released_documents, released_members
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
-from tools.codegen.typescript_methods import emit_typescript_methods
+from tools.codegen.typescript_methods import emit_typescript_admin, emit_typescript_methods
 from tools.codegen.typescript_models import emit_typescript_models
 from tools.codegen.typescript_operations import emit_typescript_operations
 from tools.codegen.typescript_shapes import emit_typescript_shapes
@@ -105,12 +112,17 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_TYPESCRIPT}/operations.ts"] = emit_typescript_operations(api)
     files[f"{_TYPESCRIPT}/errors.ts"] = emit_typescript_errors(api)
     files[f"{_TYPESCRIPT}/shapes.ts"] = emit_typescript_shapes(api)
+    files[f"{_TYPESCRIPT}/admin.ts"] = emit_typescript_admin(api)
     files[f"{_TYPESCRIPT}/methods.ts"] = emit_typescript_methods(api)
     for name, text in emit_java_models(api, released_members(SPEC / "released")).items():
         files[f"{_JAVA}/{name}"] = text
     files[f"{_JAVA}/Operation.java"] = emit_java_operations(api)
     files[f"{_JAVA}/ErrorCode.java"] = emit_java_errors(api)
     files |= emit_java_client(api, ROOT)
+    additions = find_additions(released_documents(SPEC / "released"), spec.document)
+    files[f"{_PYTHON_SDK}/_generated/additions.py"] = emit_python_additions(additions)
+    files[f"{_TYPESCRIPT}/additions.ts"] = emit_typescript_additions(additions)
+    files[f"{_JAVA}/Additions.java"] = emit_java_additions(additions)
     files["docs/reference/errors.md"] = emit_errors_page(api)
     files["docs/reference/http-api.md"] = emit_http_page(api)
     return files
@@ -122,6 +134,10 @@ def _python_methods(api: Api) -> dict[str, str]:
     files = {f"{folder}/methods.py": methods, f"{folder}/async_methods.py": emit_twin(methods, "async_methods.py")}
     handles = files[f"{folder}/handle_operations.py"] = emit_handle_methods(api)
     files[f"{folder}/async_handle_operations.py"] = emit_twin(handles, "async_handle_operations.py")
+    files[f"{folder}/admin.py"] = emit_admin(api)
+    for name in FACADE:
+        text = (ROOT / _PYTHON_SDK / f"{name}.py").read_text(encoding="utf-8")
+        files[f"{folder}/async_{name}.py"] = emit_facade_twin(text, f"async_{name}.py")
     for group in _PYTHON_GROUPS:
         text = (ROOT / _PYTHON_SDK / f"{group}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{group}.py"] = emit_twin(text, f"async_{group}.py")

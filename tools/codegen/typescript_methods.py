@@ -1,7 +1,7 @@
 """Emits `methods.ts`: a typed, documented method for each operation that has no hand-written one.
 
 Path parameters are positional; all others go into a camelCase options object, beside `timeout` and `signal`. The
-SDK's `calls.ts` sends the request.
+SDK's `calls.ts` sends the request. `admin.ts` offers the administrative methods as `db.admin`.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from tools.codegen.typescript_models import type_text
 from tools.codegen.typescript_shapes import records_of
 from tools.codegen.typescript_text import camel, doc, exports, header, imports, text_literal
 
-__all__ = ["emit_typescript_methods"]
+__all__ = ["emit_typescript_admin", "emit_typescript_methods"]
 
 # Body fields that are positional, because they were released that way or nearly every call sets them.
 _ARGUMENTS: Final = frozenset(
@@ -88,6 +88,33 @@ export abstract class HandleOperations {
   /** The collection's namespace. */
   abstract readonly namespace: string;
 """
+_ADMIN: Final = """/** The administration of a database: `db.admin`. */
+export class Admin {
+  readonly #client: OperationMethods;
+
+  /** @internal */
+  constructor(client: OperationMethods) {
+    this.#client = client;
+  }
+"""
+_NOT_ADMINISTRATIVE: Final = re.compile(
+    r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
+)
+
+
+def emit_typescript_admin(api: Api) -> str:
+    """Return the text of `admin.ts`."""
+    methods = [_Method(api, method) for method in read_methods(api) if not _NOT_ADMINISTRATIVE.fullmatch(method.name)]
+    text = f"{_ADMIN}\n" + "\n\n".join(method.admin_text() for method in methods) + "\n}"
+    code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
+    options = [f"type {method.options_name()}" for method in methods if method.members]
+    models = [f"type {alias.name}" for alias in api.aliases] + [f"type {struct.name}" for struct in api.structs]
+    sources = [
+        imports("../options.js", _OPTIONS, used_in=code),
+        imports("./methods.js", ["type OperationMethods", *options]),
+        imports("./models.js", [model for model in models if model not in options], used_in=code),
+    ]
+    return "\n\n".join([header("The methods of `Database.admin`."), "\n".join(sources), text]) + "\n"
 
 
 def emit_typescript_methods(api: Api) -> str:
@@ -194,6 +221,14 @@ class _Method:
         passed.append(f"bindOptions(options, {{ {', '.join(f'{name}: {value}' for name, value in given.items())} }})")
         call = f"    return this.client.{camel(self.method.name)}({', '.join(passed)});"
         return f"{own._doc_comment()}\n{own._head(self.method.handle_name, options)}\n{call}\n  }}"
+
+    def admin_text(self) -> str:
+        """The method of `Admin`, which delegates to the client."""
+        options = self.options_name() if self.members else " & ".join(self._common())
+        passed = ", ".join([*(camel(each.name) for each in self.arguments), "options"])
+        about = re.sub(r"`admin([A-Z])", lambda name: f"`{name[1].lower()}", self._doc_comment())
+        head = self._head(self.method.name.removeprefix("admin_"), options)
+        return f"{about}\n{head}\n    return this.#client.{camel(self.method.name)}({passed});\n  }}"
 
     def _head(self, name: str, options: str) -> str:
         default = "" if any(each.required for each in self.members) else " = {}"

@@ -15,7 +15,7 @@ from tools.steps import BootstrapError, Task
 COMMITTED = tree.SERVER / "src" / "themis_server" / "console"
 SCRATCH = tree.CACHE / "console"
 _DIGEST = "sources.sha256"
-_SDK_MODULES = ("exact_json_reader.ts", "formats.ts", "json.ts", "validation.ts")
+_SDK_MODULES = ("exact_json_reader.ts", "exact_number.ts", "formats.ts", "json.ts", "time_values.ts", "validation.ts")
 _SETTINGS = ("index.html", "package-lock.json", "tsconfig.json", "vite.config.ts")
 _SUFFIXES = (".ts", ".tsx", ".svg", ".css")
 

@@ -65,9 +65,9 @@ In another terminal:
   with curl
     curl {first}/namespaces/{NAMESPACE}/collections
   with {tree.PYTHON.relative_to(tree.ROOT)}
-    >>> from themis import ThemisClient
-    >>> db = ThemisClient(["{first}"], namespace="{NAMESPACE}")
-    >>> db.query("FOR a IN airports FILTER a.faa == @code RETURN a.name", code="JFK"){"" if alone else faults}
+    >>> import themis
+    >>> db = themis.connect("{first}/{NAMESPACE}")
+    >>> db.query("FOR a IN airports FILTER a.faa == @code RETURN a.name", {{"code": "JFK"}}){"" if alone else faults}
 
 Ctrl-C stops {"the node" if alone else "all nodes"}. The data stays: the next ./themis demo finds it loaded.
 To run your own queries:

@@ -55,7 +55,8 @@ def _tests(part: str, *options: str, absent: str = "") -> Check:
 
 
 def _javascript() -> list[Check]:
-    packaging = [replace(check, is_full_only=True) for check in (_script("pack-check"), _tests("package"))]
+    checks = _script("pack-check"), _tests("package"), _tests("runtimes")
+    packaging = [replace(check, is_full_only=True) for check in checks]
     return [_script("lint"), _script("types"), _tests("unit"), _tests("live"), *packaging]
 
 

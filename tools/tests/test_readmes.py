@@ -137,7 +137,7 @@ def test_the_javascript_of_the_first_page(javascript: Callable[[str], str]) -> N
 @pytest.mark.slow
 def test_the_java_of_the_first_page(java: Callable[[str], str]) -> None:
     program = f"""\
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Themis;
 import java.util.Map;
 
 class FirstPage {{

@@ -1,18 +1,19 @@
 // Revalidate a cached copy: an unchanged document is not transferred again.
 
-import { NOT_MODIFIED, ThemisClient } from "themis-js";
+import { connect, NOT_MODIFIED } from "themis-js";
 
-const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
-const client = new ThemisClient({ endpoints: [endpoint], namespace: "samples" });
+const db = connect({ namespace: "samples" });
+const pages = db.collection("pages");
 const page = crypto.randomUUID();
 
-await client.put("document", "pages", page, { title: "Home" });
-const copy = await client.getEntity("document", "pages", page);
-const revalidate = () => client.getEntity("document", "pages", page, { ifNoneMatch: copy.version });
+await pages.put(page, { title: "Home" });
+const copy = await pages.get(page);
+// Conditional reads are a call of the client underneath.
+const revalidate = () => db.client.collection("pages").getEntity(page, { ifNoneMatch: copy._rev });
 
 console.log("unchanged:", (await revalidate()) === NOT_MODIFIED);
 
-await client.patch("document", "pages", page, { title: "Start" });
+await pages.patch(page, { title: "Start" });
 console.log("changed:", await revalidate());
-await client.delete("document", "pages", page);
-await client.close();
+await pages.delete(page);
+await db.close();

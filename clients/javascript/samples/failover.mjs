@@ -7,9 +7,8 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 
-const endpoints = (process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080").split(",");
 const seconds = Number(process.env.SECONDS ?? "2");
 
 // Counts the SDK's retries.
@@ -20,9 +19,8 @@ const retryCounter = {
   },
 };
 
-// Allow enough retries for a leader election, which takes a second or two.
-const retry = { retriesMax: 20, attemptTimeoutMs: 3000 };
-const client = new ThemisClient({ endpoints, namespace: "samples", timeout: 20_000, retry, hooks: [retryCounter] });
+const db = connect({ namespace: "samples", hooks: [retryCounter] });
+const ledger = db.collection("ledger");
 
 const acknowledged = new Map();
 for (let second = 1; second <= seconds; second++) {
@@ -33,11 +31,11 @@ for (let second = 1; second <= seconds; second++) {
     const [uuid, document] = [crypto.randomUUID(), { number: acknowledged.size }];
     const started = performance.now();
     // Each write has an idempotency key, so a retry after a failover is applied only once.
-    const { created } = await client.put("document", "ledger", uuid, document);
+    const { created, rev } = await ledger.put(uuid, document);
     slowest = Math.max(slowest, performance.now() - started);
     assert.equal(created, true, `${uuid} was written twice`);
-    acknowledged.set(uuid, document);
-    assert.deepEqual(await client.get("document", "ledger", uuid), document);
+    acknowledged.set(uuid, { _key: uuid, _rev: rev, ...document });
+    assert.deepEqual(await ledger.get(uuid), acknowledged.get(uuid));
     writes++;
     await sleep(5);
   }
@@ -46,9 +44,9 @@ for (let second = 1; second <= seconds; second++) {
 }
 
 const uuids = [...acknowledged.keys()];
-const found = [...(await client.batchGet("document", "ledger", uuids))];
+const found = await ledger.getMany(uuids);
 const missing = uuids.filter((_, index) => found[index] === null);
 assert.deepEqual(found, [...acknowledged.values()], `missing: ${missing}`);
 console.log(`${acknowledged.size} writes acknowledged, ${missing.length} missing`);
-(await client.batchDelete("document", "ledger", uuids)).raiseForErrors();
-await client.close();
+await ledger.deleteMany(uuids);
+await db.close();

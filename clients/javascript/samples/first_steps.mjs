@@ -1,12 +1,13 @@
 // Write, read, update and delete one document; then write several and iterate over them.
 
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 
-const client = new ThemisClient(process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080", { namespace: "samples" });
-const people = client.collection("people");
+// Without a URL, it connects to THEMIS_URL or to the local node.
+const db = connect({ namespace: "samples" });
+const people = db.collection("people");
 
 const written = await people.put("alice", { name: "Alice", age: 30 });
-console.log(`written: ${written.urn} in version ${written.version}`);
+console.log(`written: ${written.key} in revision ${written.rev}`);
 
 console.log("read:", await people.get("alice"));
 
@@ -17,7 +18,7 @@ await people.delete("alice");
 console.log("deleted:", await people.get("alice"));
 
 console.log(await people.putMany([{ _key: "bob", name: "Bob" }, { name: "Carol" }]));
-for await (const { _key, name } of people) {
+for await (const { _key, name } of people.iterate()) {
   console.log(_key, name);
 }
-await client.close();
+await db.close();

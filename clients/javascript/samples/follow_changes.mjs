@@ -1,11 +1,10 @@
 // Keep a copy of a collection from its change feed, stop, and resume from a saved position.
 
 import assert from "node:assert/strict";
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 
-const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
-const client = new ThemisClient({ endpoints: [endpoint], namespace: "samples" });
-const accounts = client.collection(`accounts_${crypto.randomUUID().slice(0, 8)}`);
+const db = connect({ namespace: "samples" });
+const accounts = db.collection(`accounts_${crypto.randomUUID().slice(0, 8)}`);
 await accounts.put("alice", { balance: 100 });
 await accounts.put("bob", { balance: 50 });
 
@@ -15,7 +14,7 @@ function apply({ type, key, document }) {
   if (document === null) {
     copy.delete(key);
   } else {
-    copy.set(key, document);
+    copy.set(key, document.balance);
   }
 }
 
@@ -36,6 +35,6 @@ for await (const change of accounts.changes({ since: saved })) {
     break;
   }
 }
-assert.deepEqual([...copy], [["alice", { balance: 150 }]]);
-await client.dropCollection(accounts.name);
-await client.close();
+assert.deepEqual([...copy], [["alice", 150]]);
+await db.admin.dropCollection(accounts.name);
+await db.close();

@@ -1,6 +1,6 @@
 // Collect client metrics with hooks, and fetch the server's metrics.
 
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 
 /** Counts calls and retries by operation, and sums their times. */
 class Counter {
@@ -24,23 +24,21 @@ class Counter {
   }
 }
 
-const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
 const counter = new Counter();
-// The first endpoint is unreachable; calls fail over to the second.
-const endpoints = ["http://127.0.0.1:9", endpoint];
-const client = new ThemisClient({ endpoints, namespace: "samples", hooks: [counter] });
+const db = connect({ namespace: "samples", hooks: [counter] });
+const people = db.collection("people");
 
 const uuid = crypto.randomUUID();
-await client.put("document", "people", uuid, { name: "Alice" });
+await people.put(uuid, { name: "Alice" });
 for (let read = 0; read < 10; read++) {
-  await client.get("document", "people", uuid);
+  await people.get(uuid);
 }
-await client.getCollection("nowhere").catch((error) => console.log("an error is counted, too:", error.code));
-await client.delete("document", "people", uuid);
+await db.admin.getCollection("nowhere").catch((error) => console.log("an error is counted, too:", error.code));
+await people.delete(uuid);
 
 for (const [operation, { count, errors, totalMs }] of counter.calls) {
   console.log(`${operation}: ${count} calls, ${errors} errors, ${(totalMs / count).toFixed(1)} ms on average`);
 }
-const lines = (await client.metrics()).split("\n").filter((line) => line.startsWith("# HELP"));
+const lines = (await db.client.metrics()).split("\n").filter((line) => line.startsWith("# HELP"));
 console.log(`the node itself has ${lines.length} metrics`);
-await client.close();
+await db.close();

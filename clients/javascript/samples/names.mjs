@@ -1,28 +1,22 @@
 // Use names as keys, in ids and in listings.
 
 import assert from "node:assert/strict";
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 
-const endpoint = process.env.THEMIS_ENDPOINT ?? "http://127.0.0.1:8080";
-const db = new ThemisClient({ endpoints: [endpoint], namespace: "samples_names" });
+const db = connect({ namespace: "samples_names" });
+const airports = db.collection("airports");
 
-const airports = { EWR: { city: "Newark" }, MUC: { city: "München" }, "LaGuardia & more": { city: "New York" } };
-(await db.batchPut("document", "airports", airports)).raiseForErrors();
-console.log("by its name:", await db.get("document", "airports", "MUC"));
-console.log("by its id:", await db.getByUrn("airports/MUC"));
+await airports.putMany({ EWR: { city: "Newark" }, MUC: { city: "München" }, "LaGuardia & more": { city: "New York" } });
+console.log("by its name:", await airports.get("MUC"));
+assert.deepEqual(await airports.get("airports/MUC"), await airports.get("MUC"));
 
-// The UUID in the URN is derived from the name.
-const { urn, name, version } = await db.getEntity("document", "airports", "EWR");
-console.log(`${name} is ${urn} in version ${version}`);
-assert.deepEqual(await db.getByUrn(urn), airports.EWR);
-
-for await (const entity of db.iterate("airports")) {
-  console.log("listed:", entity.name, entity.doc);
+for await (const { _key, city } of airports.iterate()) {
+  console.log("listed:", _key, city);
 }
 
 // insert generates a UUID as the key.
-const key = await db.insert("document", "notes", { text: "call back" });
-console.log(`inserted as ${key}:`, await db.get("document", "notes", key));
-await db.dropCollection("airports");
-await db.dropCollection("notes");
+const { key } = await db.collection("notes").insert({ text: "call back" });
+console.log(`inserted as ${key}:`, await db.collection("notes").get(key));
+await db.admin.dropCollection("airports");
+await db.admin.dropCollection("notes");
 await db.close();

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { build } from "esbuild";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -37,8 +37,8 @@ mkdirSync(join(dist, "browser"));
 const platform = {
   name: "platform",
   setup({ onResolve }) {
-    onResolve({ filter: /^\.\/(platform|local_node)\.js$/ }, ({ path }) => ({
-      path: inSource(path.replace(".js", ".browser.ts")),
+    onResolve({ filter: /^\.\.?\/(platform|local_node|local_directory)\.js$/ }, ({ path }) => ({
+      path: inSource(basename(path).replace(".js", ".browser.ts")),
     }));
   },
 };

@@ -1,9 +1,9 @@
 // Installs the locked dependencies if there are none, builds the package and runs its tests.
 //
-//   npm test -- [--only unit|package|live|browser|samples]... [--junit FILE] [--screenshot FILE] [--no-build]
+//   npm test -- [--only unit|package|live|browser|samples|runtimes]... [--junit FILE] [--screenshot FILE] [--no-build]
 //
 // `live`, `browser` and `samples` need a server: THEMIS_ENDPOINT, or the one that this repository's .venv has. `browser`
-// needs Chromium: CHROMIUM, or /usr/bin/chromium.
+// needs Chromium: CHROMIUM, or /usr/bin/chromium. `runtimes` installs Deno and Bun, so it runs only if it is named.
 
 import { execSync, spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const INTEGRATION_PARTS = ["package", "live", "browser", "samples"];
+const INTEGRATION_PARTS = ["package", "live", "browser", "samples", "runtimes"];
 const { values } = parseArgs({
   options: {
     only: { type: "string", multiple: true, default: [] },
@@ -24,7 +24,9 @@ const { values } = parseArgs({
 
 const all = readdirSync(join(root, "tests")).filter((name) => name.endsWith(".test.mjs"));
 const partOf = (name) => INTEGRATION_PARTS.find((part) => name === `${part}.test.mjs`) ?? "unit";
-const chosen = all.filter((name) => values.only.length === 0 || values.only.includes(partOf(name)));
+const chosen = all.filter((name) =>
+  values.only.length === 0 ? partOf(name) !== "runtimes" : values.only.includes(partOf(name)),
+);
 if (chosen.length === 0) {
   console.error(`--only must be one of unit, ${INTEGRATION_PARTS.join(", ")}`);
   process.exit(2);

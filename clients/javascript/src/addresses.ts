@@ -75,7 +75,7 @@ export async function withAddress<T, O extends CallOptions>(
     return run({ urn: asUrn(address), name: null }, options);
   }
   const began = core.runtime.clock();
-  const known = core.models.get(collection);
+  const known = core.models.get(cacheKey(core.options.namespace, collection));
   if (known !== undefined) {
     try {
       return await run(keyResolver(known, core.options.namespace, collection)(address), options);
@@ -119,13 +119,13 @@ export async function findModel(
   options: CallOptions,
 ): Promise<string> {
   return (
-    core.models.get(cacheKey(core, namespace, collection)) ??
+    core.models.get(cacheKey(namespace, collection)) ??
     modelOf(core, collection, options, core.runtime.clock(), namespace)
   );
 }
 
-function cacheKey(core: ClientCore, namespace: string, collection: string): string {
-  return namespace === core.options.namespace ? collection : `${namespace}/${collection}`;
+function cacheKey(namespace: string, collection: string): string {
+  return `${namespace}/${collection}`;
 }
 
 /** Fetches a collection's model; returns the default model if the collection does not exist. */
@@ -142,7 +142,7 @@ async function modelOf(
     if (core.models.size >= MODELS_MAX) {
       core.models.clear();
     }
-    core.models.set(cacheKey(core, namespace, collection), model);
+    core.models.set(cacheKey(namespace, collection), model);
     return model;
   } catch (error) {
     if (error instanceof NotFoundError) {

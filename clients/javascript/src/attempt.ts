@@ -1,9 +1,11 @@
 /** One attempt of a call: endpoint selection, placement and session headers, and routing hints in the response. */
 
 import { PLACEMENT_HEADER } from "./colocation.js";
-import type { Call, CallState, ClientCore } from "./core.js";
+import type { Call, ClientCore } from "./core.js";
 import type { ApiError } from "./errors.js";
 import { STRONG } from "./consistency.js";
+import { newId } from "./ids.js";
+import type { RetryLimiter } from "./retry_limiter.js";
 import { SESSION_HEADER } from "./session.js";
 import type { Endpoint, TransportResponse } from "./transport/message.js";
 import type { Hash64 } from "./xxh64.js";
@@ -26,6 +28,51 @@ const LEADER_CHANGE_CODES: ReadonlySet<string> = new Set([
   "node_unreachable",
   "stale_epoch",
 ]);
+const SILENCE_MS_MIN = 10_000;
+
+/** The mutable state of a call across its attempts. */
+export class CallState {
+  readonly deadline: number;
+  readonly requestId = newId();
+  attempts = 0;
+  readonly limiter: RetryLimiter;
+  redirects = 0;
+  status: number | null = null;
+  endpoint: Endpoint | undefined;
+  avoid: Endpoint | undefined;
+  outcomeUnknown = false;
+  /** The routing hash of the current attempt. */
+  hash: Hash64 | undefined;
+  /** Whether the next attempt may go to a replica that lags. */
+  anyReplica: boolean;
+  /** URLs of the nodes that have failed this call. */
+  readonly tried = new Set<string>();
+
+  constructor(deadline: number, anyReplica: boolean, limiter: RetryLimiter) {
+    this.limiter = limiter;
+    this.deadline = deadline;
+    this.anyReplica = anyReplica;
+  }
+}
+
+/** Makes a query that writes repeatable, if the client retries those. */
+export function withQueryRetries({ options, router }: ClientCore, call: Call): Call {
+  const isWanted =
+    call.once === true && options.retriesWriteQueries === true && "Idempotency-Key" in (call.headers ?? {});
+  // Release 0.3, whose token table has no ID, ignores the key.
+  return isWanted && router.view?.tableId !== undefined ? { ...call, once: false, repeatable: true } : call;
+}
+
+/** How long an attempt waits for a node that responds to no probe; undefined if its node is not probed. */
+export function silenceMsOf({ options, router }: ClientCore, call: Call, { limiter }: CallState): number | undefined {
+  const silenceMs = Math.max(options.retry.attemptTimeoutMs, SILENCE_MS_MIN);
+  const mayFailOver =
+    call.query !== undefined && call.repeatable !== false && router.isCluster && limiter.hasUnlimitedFailover;
+  if (mayFailOver && silenceMs < call.timeoutMs) {
+    return silenceMs;
+  }
+  return call.outlastsTimeout === true ? call.timeoutMs : undefined;
+}
 
 /** The hash to route by. If that is a colocated namespace's, its key is echoed so that the server can check it. */
 export function withPlacement(core: ClientCore, call: Call, headers: Record<string, string>): Hash64 | undefined {

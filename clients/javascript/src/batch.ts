@@ -42,6 +42,7 @@ import { STRONG } from "./consistency.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
 import { encodeDocument } from "./json.js";
 import type { BatchPutOptions, ReadOptions, WriteOptions } from "./options.js";
+import { RetryLimiter } from "./retry_limiter.js";
 import { keyText, withKey, withoutOwnKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
@@ -176,7 +177,7 @@ export async function batchGet(
         return {
           urn,
           version,
-          doc: withKey(doc, name ?? urn.uuid, version),
+          doc: withKey(doc, name ?? urn.uuid, version, urn),
           name,
           role: null,
           lagMs: null,
@@ -199,7 +200,11 @@ export async function batchPut(
   options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
   return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, (address, { document, ifMatch }) =>
-    putItem({ address, json: encodeDocument(withoutOwnKey(document, address), core.options.formats), ifMatch }),
+    putItem({
+      address,
+      json: encodeDocument(withoutOwnKey(document, address, core.options.fetchedKeys), core.options.formats),
+      ifMatch,
+    }),
   );
 }
 
@@ -366,12 +371,12 @@ async function runRounds(
   state: BatchState,
 ): Promise<void> {
   const { runtime } = core;
-  const policy = core.options.retry;
-  let retries = 0;
+  const limiter = new RetryLimiter(core, job.operation);
   let requests = first;
   let pending = first.flatMap(({ items }) => items);
   for (let round = 0; pending.length > 0; round++) {
     const requested = pending;
+    const began = runtime.clock();
     // Retries always go to the leaders.
     const jobOfRound = round === 0 ? job : { ...job, toLeader: true };
     if (round > 0 && job.operation.idempotent) {
@@ -382,11 +387,11 @@ async function runRounds(
       core.options.parallel,
     );
     const failed = sent
-      .map((result) => ({ result, retryable: recordOutcomes(job, result, state) }))
+      .map((result) => ({ result, retryable: recordOutcomes(job, result, state, limiter) }))
       .filter(({ retryable }) => retryable.length > 0);
     pending = failed.flatMap(({ retryable }) => retryable);
     requests = failed.map(({ result, retryable }) =>
-      keepsKey(job, result)
+      keepsKey(job, result, limiter)
         ? { ...result.request, isResent: true }
         : { items: retryable, part: String(round + 1), node: null },
     );
@@ -394,13 +399,12 @@ async function runRounds(
       // The response hit its size limit. Fetching the rest does not count as a retry.
       continue;
     }
-    retries++;
-    const waitMs = policy.waitMs(retries, state.retryAfterMs(pending), runtime.uniform);
-    const late = runtime.clock() + waitMs >= job.deadline;
-    if (retries > policy.retriesMax || late || !core.options.budget.spend()) {
+    const codes = pending.map((item) => state.code(item));
+    const waitMs = limiter.nextWaitMs(codes, state.retryAfterMs(pending), began, job.deadline);
+    if (waitMs === null) {
       return;
     }
-    if (pending.some((item) => MOVED_CODES.has(state.code(item)))) {
+    if (codes.some((code) => MOVED_CODES.has(code))) {
       core.topology.requestRefresh();
     }
     await runtime.sleep(waitMs, job.signal);
@@ -434,11 +438,11 @@ async function concurrently<T>(tasks: readonly (() => Promise<T[]>)[], parallel:
 }
 
 /** Records the outcome of each item, and returns the items to retry. */
-function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState): EncodedItem[] {
+function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState, limiter: RetryLimiter): EncodedItem[] {
   const { request, outcomes, reply, error } = sent;
   const retryable: EncodedItem[] = [];
   const isUnordered = sent.ordered === false && !job.operation.idempotent;
-  const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent);
+  const mayRetryUnknown = job.operation.idempotent || keepsKey(job, sent, limiter);
   const succeeded: EncodedItem[] = [];
   for (const [index, item] of request.items.entries()) {
     const outcome = outcomes[index] as ItemOutcome;
@@ -466,9 +470,11 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState):
 }
 
 /** Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written. */
-function keepsKey(job: BatchJob, { request, reply }: RequestOutcome): boolean {
+function keepsKey(job: BatchJob, { request, reply, outcomes }: RequestOutcome, limiter: RetryLimiter): boolean {
   const wasRepeated = request.isResent === true || (reply?.attempts ?? 0) > 1;
-  return job.hasCallersKey === true || (job.repeatable && wasRepeated);
+  const isInDoubt =
+    limiter.hasUnlimitedFailover && outcomes.some((outcome) => codeOf(outcome) === OUTCOME_UNKNOWN_CODE);
+  return job.hasCallersKey === true || (job.repeatable && (wasRepeated || isInDoubt));
 }
 
 function isTransient(outcome: ItemOutcome | undefined): boolean {

@@ -189,7 +189,12 @@ export function decodeReply<T>(
 ): T {
   let value: unknown;
   try {
-    value = decodeJson(decodeUtf8(reply.response.body), core.options.integers, decimals);
+    const { integers, formats, reportsRounding } = core.options;
+    const text = decodeUtf8(reply.response.body);
+    value = decodeJson(text, integers, decimals);
+    if (reportsRounding && (integers === "number" || decimals === undefined)) {
+      formats.recordRounding(text, integers === "number", decimals === undefined);
+    }
   } catch (error) {
     if (error instanceof EncodingError) {
       throw error;

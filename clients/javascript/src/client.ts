@@ -34,10 +34,28 @@ import { withRowKeys } from "./primary_keys.js";
 import { QueryMethods } from "./query_methods.js";
 import { parseFetched, type TypeOption } from "./schema.js";
 import { TokenSource } from "./token.js";
-import { beginTransaction, runTransaction } from "./transaction.js";
-import type { ExplicitTransaction, RunTransactionOptions, Transaction, TransactionOptions } from "./transaction.js";
+import { beginTransaction, runTransaction, Transaction } from "./transaction.js";
+import type { ExplicitTransaction, RunTransactionOptions, TransactionOptions } from "./transaction.js";
 import type { Urn } from "./urn.js";
 import { checkOptionNames } from "./validation.js";
+
+/**
+ * Creates the state of a new client. `fallbackToken` applies if the options have no credentials.
+ *
+ * @internal
+ */
+export function createCore(
+  options: Partial<ClientOptions>,
+  checked = checkOptions(options),
+  fallbackToken = defaultToken,
+): ClientCore {
+  const login = PasswordLogin.of(options);
+  const { token = login === null ? fallbackToken() : (): Promise<string> => login.logIn(core) } = options;
+  const tokens = new TokenSource(token, checked.timeoutMs);
+  const core: ClientCore = new ClientCore(checked, tokens, options.transport ?? defaultTransport(options));
+  core.login = login;
+  return core;
+}
 
 /**
  * A client for a ThemisDB node or cluster.
@@ -63,17 +81,13 @@ export class ThemisClient extends QueryMethods {
    * @throws ConfigurationError if a URL or an option is invalid.
    */
   constructor(address: string | readonly string[], options?: Omit<Partial<ClientOptions>, "endpoints">);
+  /** @internal */
+  constructor(core: ClientCore);
   constructor(
-    first: string | readonly string[] | Partial<ClientOptions> = {},
+    first: string | readonly string[] | Partial<ClientOptions> | ClientCore = {},
     extraOptions: Partial<ClientOptions> = {},
   ) {
-    const options = mergeClientArguments(first, extraOptions);
-    const checked = checkOptions(options);
-    const login = PasswordLogin.of(options);
-    const { token = login === null ? defaultToken() : (): Promise<string> => login.logIn(core) } = options;
-    const tokens = new TokenSource(token, checked.timeoutMs);
-    const core: ClientCore = new ClientCore(checked, tokens, options.transport ?? defaultTransport(options));
-    core.login = login;
+    const core = first instanceof ClientCore ? first : createCore(mergeClientArguments(first, extraOptions));
     super(core);
     this.#core = core;
   }
@@ -139,17 +153,22 @@ export class ThemisClient extends QueryMethods {
   ): Promise<T | null> {
     checkOptionNames(options, [...GET_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, async ({ urn }) =>
-      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, this.#core.options.fillKeys),
+      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, {
+        fetchedKeys: this.#core.options.fetchedKeys,
+        collection,
+      }),
     );
   }
 
   /** Like `get`, by URN or id (`users/alice`). */
   async getByUrn<T = Document>(urn: Urn | string, options: ReadOptions & TypeOption<T> = {}): Promise<T | null> {
     checkOptionNames(options, GET_OPTIONS);
-    const document = await withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.get(this.#core, found.urn, remaining),
+    return withAddress(this.#core, urn, options, async (found, remaining) =>
+      parseFetched(await entities.get(this.#core, found.urn, remaining), options.type, urn, {
+        fetchedKeys: this.#core.options.fetchedKeys,
+        collection: found.urn.collection,
+      }),
     );
-    return parseFetched(document, options.type, urn, this.#core.options.fillKeys);
   }
 
   /** Read a document with its version, or null if it does not exist. */
@@ -303,6 +322,7 @@ export class ThemisClient extends QueryMethods {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
     return entities.insert(
       this.#core,
+      collection,
       keyResolver(model, namespaceOf(this.#core, options.namespace), collection),
       data,
       options,
@@ -392,7 +412,7 @@ export class ThemisClient extends QueryMethods {
     run: (transaction: Transaction) => T | Promise<T>,
     options: RunTransactionOptions = {},
   ): Promise<T> {
-    return runTransaction(this.#core, run, options);
+    return runTransaction(this.#core, (attempt) => run(new Transaction(attempt)), options);
   }
 
   /** Begin one attempt at a transaction, to be ended by its `commit`. Prefer `runTransaction`, which handles conflicts. */

@@ -166,12 +166,11 @@ export class CollectionHandle<
   ): Promise<unknown> {
     const { type = this.#type } = this.#check(options, GET_OPTIONS);
     return this.#runByKey(key, options, async ({ urn }) =>
-      parseFetched(
-        await entities.get(this.#core, urn, options),
-        type,
-        urn,
-        this.#type !== undefined || this.#core.options.fillKeys,
-      ),
+      parseFetched(await entities.get(this.#core, urn, options), type, urn, {
+        fetchedKeys: this.#core.options.fetchedKeys,
+        collection: this.name,
+        hasType: this.#type !== undefined,
+      }),
     );
   }
 
@@ -191,14 +190,19 @@ export class CollectionHandle<
   async insert(document: DocumentInput<T>, options: WriteOptions = {}): Promise<string> {
     const { key, document: fields } = splitKey(document, this.#keys);
     this.#check(options, WRITE_OPTIONS);
-    if (key === null || hasFilledAttributes(document)) {
+    if (key === null || hasFilledAttributes(document, this.#core.options.fetchedKeys.find(document, this.name))) {
       const data = key === null ? fields : document;
-      return this.#run(options, null, () => entities.insert(this.#core, this.#locate, data, options));
+      return this.#run(options, null, () => entities.insert(this.#core, this.name, this.#locate, data, options));
     }
     await this.put(key, fields as T, { ...options, ifNoneMatch: "*" }).catch((error: unknown) => {
       throw asDuplicateKey(error, this.name, key);
     });
     return key;
+  }
+
+  /** @internal */
+  insertWithNewKey(document: object, options: WriteOptions): Promise<WriteResult> {
+    return this.#run(options, null, () => entities.insertWithNewKey(this.#core, this.#locate, document, options));
   }
 
   /**
@@ -308,11 +312,21 @@ export class CollectionHandle<
    * @throws PutManyError if some documents were not written. It lists the failures and the written keys.
    */
   async putMany(documents: Documents<DocumentInput<T>>, options: PutManyOptions = {}): Promise<PutManyResult> {
+    return this.load(documents, options, (item) => item);
+  }
+
+  /** @internal */
+  async load(
+    documents: Documents<object>,
+    options: PutManyOptions,
+    convert: (item: unknown) => unknown,
+  ): Promise<PutManyResult> {
     const { maxFailures = 1000, ...limits } = this.#check(options, [...CALL_OPTIONS, "maxFailures"]);
     return putMany(documents, {
       keys: this.#keys,
       parallel: this.client.parallel,
       maxFailures,
+      convert,
       write: (puts, ordered) =>
         this.#run(limits, null, () =>
           putEncoded(
@@ -321,6 +335,8 @@ export class CollectionHandle<
             { ...limits, ordered },
           ),
         ),
+      read: async (keys) =>
+        (await batchGet(this.#core, () => this.#locate, keys, { ...limits, consistency: "strong" })).toArray(),
       schema: () => this.getSchema(limits),
     });
   }
@@ -458,7 +474,8 @@ export class CollectionHandle<
       this.#detectModel(key);
       return this.#locate(key);
     };
-    return { collection: this.name, locate, formats: this.#core.options.formats };
+    const { formats, fetchedKeys } = this.#core.options;
+    return { collection: this.name, locate, formats, fetchedKeys };
   }
 
   /** Runs a call that needs the model. A model mismatch has no effects, so the call is retried with the right one. */
@@ -542,7 +559,8 @@ export class CollectionHandle<
   }
 }
 
-function isMissingCollection(error: unknown): boolean {
+/** @internal */
+export function isMissingCollection(error: unknown): boolean {
   return error instanceof CollectionNotFoundError || error instanceof NamespaceNotFoundError;
 }
 

@@ -20,24 +20,33 @@
  */
 
 import type { Operation } from "./_generated/operations.js";
-import { applyErrorHints, applyResponseHeaders, chooseEndpoint, withPlacement, withSession } from "./attempt.js";
+import {
+  applyErrorHints,
+  applyResponseHeaders,
+  CallState,
+  chooseEndpoint,
+  silenceMsOf,
+  withQueryRetries,
+  withPlacement,
+  withSession,
+} from "./attempt.js";
 import { PlacementCache } from "./colocation.js";
 import { apiError } from "./error_classes.js";
 import { type ApiError, ClientClosedError, ThemisError, TimeoutError, TransportError } from "./errors.js";
 import type { ReadConsistency } from "./consistency.js";
 import { checkPropagated, describeError, HookList, warn } from "./hooks.js";
-import { newId } from "./ids.js";
 import { Locality } from "./locality.js";
 import type { PasswordLogin } from "./login.js";
 import { LongPollLimiter } from "./long_polls.js";
 import type { ResolvedOptions } from "./options.js";
 import { isProblem, type Problem, problemOf } from "./problem.js";
 import { parseRetryAfter } from "./retry.js";
+import { QUEUE_TIMEOUT, RetryLimiter } from "./retry_limiter.js";
 import { Router } from "./router.js";
 import { Session } from "./session.js";
 import type { TokenSource } from "./token.js";
 import { TopologyLoader } from "./topology_loader.js";
-import { sendWatched } from "./transport/liveness.js";
+import { LivenessMonitor, SilentNodeFailure } from "./transport/liveness.js";
 import {
   Endpoint,
   type Transport,
@@ -45,6 +54,7 @@ import {
   TransportRequest,
   type TransportResponse,
 } from "./transport/message.js";
+import { withRequiredRelease } from "./upgrade_hints.js";
 import { reasonOf, type Sleep, sleep, TIMED_OUT } from "./wait.js";
 import type { Hash64 } from "./xxh64.js";
 
@@ -142,6 +152,7 @@ export class ClientCore {
   readonly headers: Readonly<Record<string, string>>;
   /** The source of tokens if the client uses a password. */
   login: PasswordLogin | null = null;
+  readonly liveness: LivenessMonitor;
   readonly longPolls: LongPollLimiter;
   readonly #closeController = new AbortController();
   #closed = false;
@@ -152,6 +163,7 @@ export class ClientCore {
     this.runtime = runtime;
     this.transport = transport;
     this.tokens = tokens;
+    this.liveness = new LivenessMonitor(transport);
     const locality = new Locality(options.datacenter, options.rack);
     this.router = new Router(options.endpoints, runtime.clock, runtime.uniform, locality, options.discovers);
     this.session = options.sessions ? new Session() : null;
@@ -234,30 +246,6 @@ export class CallReply {
   }
 }
 
-/** The mutable state of a call across its attempts. */
-export class CallState {
-  readonly deadline: number;
-  readonly requestId = newId();
-  attempts = 0;
-  retries = 0;
-  redirects = 0;
-  status: number | null = null;
-  endpoint: Endpoint | undefined;
-  avoid: Endpoint | undefined;
-  outcomeUnknown = false;
-  /** The routing hash of the current attempt. */
-  hash: Hash64 | undefined;
-  /** Whether the next attempt may go to a replica that lags. */
-  anyReplica: boolean;
-  /** URLs of the nodes that have failed this call. */
-  readonly tried = new Set<string>();
-
-  constructor(deadline: number, anyReplica: boolean) {
-    this.deadline = deadline;
-    this.anyReplica = anyReplica;
-  }
-}
-
 /** Runs one call with retries. Throws TransportError, TimeoutError or ApiError. */
 export async function perform(core: ClientCore, call: Call): Promise<CallReply> {
   core.checkOpen();
@@ -267,7 +255,8 @@ export async function perform(core: ClientCore, call: Call): Promise<CallReply> 
   }
   const began = core.runtime.clock();
   const deadline = (call.began ?? began) + call.timeoutMs;
-  const state = new CallState(deadline, call.anyReplica ?? (call.read?.anyReplica === true && call.toLeader !== true));
+  const anyReplica = call.anyReplica ?? (call.read?.anyReplica === true && call.toLeader !== true);
+  const state = new CallState(deadline, anyReplica, new RetryLimiter(core, call.operation, call.retriesMax));
   core.options.budget.earn();
   if (core.hooks.isEmpty) {
     return attemptUntilDone(core, call, state, {});
@@ -297,11 +286,12 @@ export async function perform(core: ClientCore, call: Call): Promise<CallReply> 
 
 async function attemptUntilDone(
   core: ClientCore,
-  call: Call,
+  original: Call,
   state: CallState,
   propagated: Readonly<Record<string, string>>,
 ): Promise<CallReply> {
   const { router, tokens } = core;
+  let call = original;
   const headers: Record<string, string> = {
     ...checkPropagated(propagated),
     ...core.headers,
@@ -320,6 +310,7 @@ async function attemptUntilDone(
     if (hasToken && call.endpoint === undefined && router.needsTopology) {
       await loadTopology(core, call, state);
     }
+    call = withQueryRetries(core, call);
     state.hash = withPlacement(core, call, headers);
     const target = call.read?.anyReplica === true ? withSession(core, call, state, headers) : call.target;
     const endpoint: Endpoint = call.endpoint ?? redirect ?? chooseEndpoint(core, call, state);
@@ -346,12 +337,13 @@ async function attemptUntilDone(
     state.status = null;
     const request = new TransportRequest(call.operation.method, endpoint, target, headers, call.body ?? "");
     const timeoutMs = isLast(core, call, state) ? remaining : Math.min(remaining, core.options.retry.attemptTimeoutMs);
+    const silenceMs = silenceMsOf(core, call, state);
     let classified: AttemptFailure;
     try {
       const { signal, changeFeed } = call;
-      const response = await (call.outlastsTimeout === true
-        ? sendWatched(core.transport, request, { timeoutMs: call.timeoutMs, signal })
-        : core.transport.send(request, { timeoutMs, signal, changeFeed }));
+      const response = await (silenceMs === undefined
+        ? core.transport.send(request, { timeoutMs, signal, changeFeed })
+        : core.liveness.send(request, silenceMs, call.outlastsTimeout === true ? undefined : timeoutMs, signal));
       if (call.signal?.aborted === true) {
         // A custom transport may ignore the signal.
         throw reasonOf(call.signal);
@@ -389,7 +381,8 @@ async function attemptUntilDone(
         throw call.signal?.aborted === true ? reasonOf(call.signal) : failure;
       }
       classified = classifyFailure(core, call, state, failure);
-      if (failure.kind === "timeout" && timeoutMs === remaining) {
+      const endedEarly = failure instanceof SilentNodeFailure && silenceMs !== call.timeoutMs;
+      if (failure.kind === "timeout" && timeoutMs === remaining && !endedEarly) {
         // The deadline ended this attempt. Timers can fire early, so the clock may still show time for a retry.
         throw classified.error;
       }
@@ -399,11 +392,18 @@ async function attemptUntilDone(
         reportRetry(core, call, state, failure.kind, 0);
         continue;
       }
+      state.avoid = endpoint;
     }
     if (!classified.repeatable) {
       throw classified.error;
     }
-    await core.runtime.sleep(nextWait(core, call, state, classified), call.signal);
+    const { reason, cause = reason, retryAfterMs } = classified;
+    const waitMs = state.limiter.nextWaitMs([cause], retryAfterMs, state.deadline - remaining, state.deadline);
+    if (waitMs === null) {
+      throw classified.error;
+    }
+    reportRetry(core, call, state, reason, waitMs);
+    await core.runtime.sleep(waitMs, call.signal);
     lastError = classified.error;
   }
 }
@@ -411,7 +411,7 @@ async function attemptUntilDone(
 /** Whether this attempt may use all of the remaining time. */
 function isLast(core: ClientCore, call: Call, state: CallState): boolean {
   // Calls with their own retry limit, such as health checks, keep the per-attempt timeout.
-  const isExhausted = call.retriesMax === undefined && state.retries >= core.options.retry.retriesMax;
+  const isExhausted = call.retriesMax === undefined && state.limiter.retries >= core.options.retry.retriesMax;
   return isExhausted || call.query !== undefined;
 }
 
@@ -420,6 +420,8 @@ interface AttemptFailure {
   readonly error: ApiError | TransportError | TimeoutError;
   readonly repeatable: boolean;
   readonly reason: string;
+  /** The cause for the retry limits, if more specific than the reason that hooks get. */
+  readonly cause?: string;
   readonly retryAfterMs: number | null;
 }
 
@@ -427,7 +429,8 @@ function classifyFailure(core: ClientCore, call: Call, state: CallState, failure
   const endpoint = state.endpoint as Endpoint;
   // A timeout in the connection pool or during a query does not mean that the node is down.
   const isBusy =
-    failure.kind === "timeout" && (!failure.sent || (call.query !== undefined && call.outlastsTimeout !== true));
+    failure.kind === "timeout" &&
+    (!failure.sent || (call.query !== undefined && !(failure instanceof SilentNodeFailure)));
   state.tried.add(endpoint.url);
   if (!failure.reused && !isBusy) {
     core.router.failed(endpoint);
@@ -446,6 +449,7 @@ function classifyFailure(core: ClientCore, call: Call, state: CallState, failure
         : new TransportError(summary, failure.kind, endpoint.url, state, failure),
     repeatable: (call.repeatable ?? true) || !failure.sent,
     reason: failure.kind,
+    cause: failure.kind === "timeout" && !failure.sent ? QUEUE_TIMEOUT : failure.kind,
     retryAfterMs: null,
   };
 }
@@ -470,7 +474,8 @@ function classifyStatus(
   const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500 || status === 401 || status === 403);
   const { attempts, requestId } = state;
   const { query } = call;
-  const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
+  const explained = withRequiredRelease(problem, call.operation.operationId, call.target);
+  const error = apiError(status, explained, { attempts, requestId, outcomeUnknown, query }, repeatable);
   const canFailOver = applyErrorHints(core, call, state, error);
   return {
     error,
@@ -478,28 +483,6 @@ function classifyStatus(
     reason: error.code || `status_${String(status)}`,
     retryAfterMs: canFailOver ? null : parseRetryAfter(response.headers["retry-after"], core.runtime.wallClock()),
   };
-}
-
-/** Returns the backoff before the next attempt, or throws the error if no retry is allowed. */
-function nextWait(
-  core: ClientCore,
-  call: Call,
-  state: CallState,
-  { error, reason, retryAfterMs }: AttemptFailure,
-): number {
-  const policy = core.options.retry;
-  if (state.retries >= (call.retriesMax ?? policy.retriesMax)) {
-    throw error;
-  }
-  state.retries++;
-  const remaining = state.deadline - core.runtime.clock();
-  const waitMs = policy.waitMs(state.retries, retryAfterMs, core.runtime.uniform);
-  // Fail now rather than sleep past the deadline.
-  if (waitMs >= remaining || !core.options.budget.spend()) {
-    throw error;
-  }
-  reportRetry(core, call, state, reason, waitMs);
-  return waitMs;
 }
 
 /** The redirect target of a 421; undefined if it is unusable or the redirect limit is reached. */

@@ -9,8 +9,9 @@ import { checkVersion, type Document, type Version } from "./entities.js";
 import { encodeFilter, matchingToSend, sortPaths } from "./filters.js";
 import { warn } from "./hooks.js";
 import { encodeStrict, RawJson } from "./json.js";
-import type { ResolvedOptions } from "./options.js";
+import type { ReadOptions, ResolvedOptions } from "./options.js";
 import { query, type QueryResult, sessionRead } from "./queries.js";
+import { RowIterator } from "./row_iterator.js";
 import { parseRow, type Schema } from "./schema.js";
 import { isObject } from "./shapes.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "./validation.js";
@@ -31,7 +32,7 @@ export interface FindOneOptions<T> extends ArrayMatchingOption {
 
 /** Option of `find` and `findOne` that includes, excludes or slices fields. */
 export interface ProjectionOption<T> {
-  /** Such as `{ password: 0, log: { $slice: -5 } }`. Partial documents are not parsed with the handle's `type`. */
+  /** Such as `{ password: 0, log: { $slice: -5 } }`. A `CollectionHandle` does not parse partial documents. */
   readonly fields: ProjectionMapping<T>;
 }
 
@@ -45,7 +46,7 @@ export interface FindOptions<T> extends FindOneOptions<T> {
 
 /** Option of `find` and `findOne` that selects fields. */
 export interface FieldsOption<P> {
-  /** The paths to return besides `_key`. Partial documents are not parsed with the handle's `type`. */
+  /** The paths to return besides `_key`. A `CollectionHandle` does not parse partial documents. */
   readonly fields: readonly P[];
 }
 
@@ -163,7 +164,7 @@ export class DocumentQueries {
     this.#check("write", options, []);
     const body = {
       op: "update_where",
-      filter: this.#filter(filter),
+      filter: this.#filter(filter, true),
       ...this.#changes(checkOptionNames(changes, OPERATORS)),
     };
     return firstRow(await this.#execute("write", "updateWhere", body, options)) as number;
@@ -171,7 +172,7 @@ export class DocumentQueries {
 
   async deleteWhere(filter: unknown, options: object): Promise<number> {
     this.#check("write", options, []);
-    const body = { op: "delete_where", filter: this.#filter(filter) };
+    const body = { op: "delete_where", filter: this.#filter(filter, true) };
     return firstRow(await this.#execute("write", "deleteWhere", body, options)) as number;
   }
 
@@ -179,16 +180,19 @@ export class DocumentQueries {
     return checkOptionNames(options as Document, [...names, "arrayMatching", ...this.#executor.optionNames[kind]]);
   }
 
-  #filter(filter: unknown): RawJson {
+  #filter(filter: unknown, isWrite = false): RawJson {
     if (!isObject(filter)) {
       throw invalidArgument("filter", "an object", filter);
     }
-    return encodeFilter(filter, this.#client.formats);
+    return encodeFilter(filter, this.#client.formats, isWrite);
   }
 
   #changes(changes: object): { changes: RawJson; pull: RawJson | undefined } {
     const { set, unset, inc, min, max, push, pull: pulled, addToSet, setOnInsert } = changes as Document;
-    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled, this.#client.formats);
+    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled, this.#client.formats, true);
+    for (const bound of Object.values({ ...(min as Document), ...(max as Document) })) {
+      this.#client.formats.checkBound(bound, true);
+    }
     const operators = { set, unset, inc, min, max, push, pull, add_to_set: addToSet, set_on_insert: setOnInsert };
     return { changes: new RawJson(encodeStrict(omitUndefined(operators), this.#client.formats)), pull };
   }
@@ -233,13 +237,37 @@ export function executeRequest(
       const outlastsTimeout = request.keys.length === 0 && hasDefaultTimeout(core, options);
       return invokeRaw(core, "writeDocuments", options, { body }, { ...call, outlastsTimeout });
     }
-    const { read, headers } = sessionRead(core, options);
-    const parts = { body: { ...body, consistency: read.consistency, max_lag_ms: read.maxLagMs } };
-    return invokeRaw(core, "readDocuments", options, parts, { ...call, headers, anyReplica: read.anyReplica });
+    return sendRead(core, body, options);
   };
   return query(core, "", {}, options, send).catch((error: unknown) => {
     throw withUpgradeHint(error, request.method);
   });
+}
+
+/** Iterates over the matches of a filter through a cursor on the server. */
+export async function* streamDocuments(
+  core: ClientCore,
+  { namespace, name }: CollectionRef,
+  filter: unknown,
+  options: ReadOptions,
+): AsyncGenerator<Document> {
+  const { formats, arrayMatching } = core.options;
+  const body = {
+    op: "find",
+    namespace,
+    collection: name,
+    filter: encodeFilter(filter, formats),
+    array_matching: arrayMatching,
+  };
+  const rows = new RowIterator<Document>(core, "", {}, options, { send: () => sendRead(core, body, options) });
+  yield* rows;
+  logWarnings(rows.warnings);
+}
+
+function sendRead(core: ClientCore, body: Document, options: InvokeOptions): Promise<CallReply> {
+  const { read, headers } = sessionRead(core, options);
+  const parts = { body: { ...body, consistency: read.consistency, max_lag_ms: read.maxLagMs } };
+  return invokeRaw(core, "readDocuments", options, parts, { query: "", headers, anyReplica: read.anyReplica });
 }
 
 /** The only row of a result, or null. Warnings are logged, since the return value cannot carry them. */

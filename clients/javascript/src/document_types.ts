@@ -201,14 +201,16 @@ export type MergePatch<T> = unknown extends T
 /** New values by field path. */
 export type FieldValues<T> = { readonly [P in FieldPath<T>]?: Exclude<FieldValue<T, P>, undefined> };
 
-/** The amount to add to a field of type `V`. A decimal that is stored as a string takes a numeric string. */
+/** The amount to add to a number or a duration. A decimal that is stored as a string takes a numeric string. */
 export type Increment<V> = unknown extends V
   ? unknown
   : V extends string
     ? `${number}`
     : V extends bigint | Pick<number, "toFixed">
       ? V | number
-      : never;
+      : V extends Record<"negated", unknown>
+        ? V
+        : never;
 
 /** An array element by field path, or several as `{ $each: [...] }`. */
 export type ArrayElements<T> = {

@@ -185,26 +185,39 @@ export async function put(
     }
     headers["If-None-Match"] = "*";
   }
-  const body = encodeDocument(withoutOwnKey(data, { urn, name }), core.options.formats);
+  const body = encodeDocument(withoutOwnKey(data, { urn, name }, core.options.fetchedKeys), core.options.formats);
   const call = writeCall(core, "putEntity", urn, headers, body, options);
   const query = name === null ? [] : [`name=${encodeURIComponent(name)}`];
   const reply = await perform(core, { ...call, target: withQuery(call.target, query) });
   return writeResultOf(reply, { urn, name }, reply.response.status === 201);
 }
 
-/**
- * Creates an entity and returns its key. The UUID is random, or derived from the caller's idempotency key. If the
- * collection has a primary key, the server reports the key to use instead.
- */
+/** Creates an entity and returns its key. */
 export async function insert(
   core: ClientCore,
+  collection: string,
   locate: KeyResolver,
   data: object,
   options: WriteOptions,
 ): Promise<string> {
-  if (hasFilledAttributes(data)) {
-    return insertFetched(core, locate, data, options);
+  const fetched = core.options.fetchedKeys.find(data, collection);
+  if (hasFilledAttributes(data, fetched)) {
+    return insertFetched(core, collection, locate, data, fetched?.relation === "copy", options);
   }
+  const { name, urn } = await insertWithNewKey(core, locate, data, options);
+  return name ?? urn.uuid;
+}
+
+/**
+ * Creates an entity under a UUID, which is random or derived from the caller's idempotency key. If the collection has
+ * a primary key, the server reports the key to use instead.
+ */
+export async function insertWithNewKey(
+  core: ClientCore,
+  locate: KeyResolver,
+  data: object,
+  options: WriteOptions,
+): Promise<WriteResult> {
   const { idempotencyKey: key } = options;
   const headers = { "Content-Type": JSON_TYPE, "If-None-Match": "*" };
   const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
@@ -221,41 +234,45 @@ export async function insert(
     if (typeof primaryKey !== "string") {
       throw error;
     }
-    await put(core, locate(primaryKey), data, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
+    return put(core, locate(primaryKey), data, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
       throw asDuplicateKey(putError, urn.collection, primaryKey);
     });
-    return primaryKey;
   }
   if (reply.response.status === 412 && reply.attempts === 1) {
     throw reply.error();
   }
-  return urn.uuid;
+  return reply.response.status === 412
+    ? { urn, version: Number(reply.error().problem["version"]), created: true, replayed: true }
+    : writeResultOf(reply, { urn, name: null }, true);
 }
 
-/** Creates an entity under the key that `get` has filled in. If that is taken, stores a copy. */
+/** Creates an entity under the key that `get` has filled in. If that is taken, a copy gets a new key. */
 async function insertFetched(
   core: ClientCore,
+  collection: string,
   locate: KeyResolver,
   data: { readonly _key?: string },
+  isCopy: boolean,
   options: WriteOptions,
 ): Promise<string> {
   const [key, fields] = [data._key, storedFields(data)];
   if (key === undefined) {
-    return insert(core, locate, fields, options);
+    return insert(core, collection, locate, fields, options);
   }
   try {
     await put(core, locate(key), fields, { ...options, ifNoneMatch: "*" });
     return key;
   } catch (error) {
     // The copy of a row has another primary key.
-    if (!(error instanceof PreconditionFailedError || error instanceof SchemaViolationError)) {
-      throw error;
+    if (!((isCopy && error instanceof PreconditionFailedError) || error instanceof SchemaViolationError)) {
+      throw asDuplicateKey(error, collection, key);
     }
   }
   // The failed request has used up the caller's idempotency key.
   const used = options.idempotencyKey;
   return insert(
     core,
+    collection,
     locate,
     fields,
     typeof used === "string" ? { ...options, idempotencyKey: uuidOfKey(used) } : options,
@@ -276,7 +293,7 @@ export async function patch(
     "patchEntity",
     address.urn,
     headers,
-    encodeDocument(withoutOwnKey(changes, address), core.options.formats),
+    encodeDocument(withoutOwnKey(changes, address, core.options.fetchedKeys), core.options.formats),
     options,
   );
   const reply = await perform(core, call).catch((error: unknown) => {
@@ -416,7 +433,7 @@ function versionOf(reply: CallReply): number {
 
 function documentOf(core: ClientCore, reply: CallReply, urn: Urn): Document {
   const document = decodeReply(core, reply, isObject, "JSON object", decimalsIn(core, null));
-  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0);
+  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0, urn);
 }
 
 function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolean): WriteResult {

@@ -1,34 +1,88 @@
 /**
- * Recognizes the keys that `get(key, { type })` has filled in, so that a copy cannot replace its original.
+ * Recognizes the keys that `get(key, { type })` has filled in, so that a copy does not replace its original.
  *
  * Release 0.4 left such a field empty, so writing the object created a document. Release 0.5 replaced the original.
+ * The objects carry no mark, so their copies are recognized by their fields.
  */
 
 import { isObject } from "./shapes.js";
 
-/** An enumerable property, so that spreading copies it. JSON skips it. */
-const FETCHED = /* @__PURE__ */ Symbol.for("themis.fetchedKey");
+const READS_MAX = 10_000;
 
 /** Why `putMany` refuses a document. */
 export const AMBIGUOUS_WRITE =
-  "its _key was filled by get(key, { type }), and that document exists: to replace it, pass [key, document] or " +
-  "create the client with fillKeys: true; to store a copy, remove _key or use fillKeys: false";
+  "it was read from this collection and then changed: to replace the original, pass [key, document] or " +
+  "create the client with fillKeys: true; to store a copy, pass a new object without _key or use fillKeys: false";
 
-/** The mark of one read, which all copies of its result share. */
+/** How a document relates to an earlier read. */
 export interface FetchedKey {
-  readonly key: unknown;
+  readonly key: string;
+  /** Identifies the read; its copies share it. */
+  readonly read: object;
+  /** The object itself; a copy, which has its `_rev`; or, without a `_rev`, what may be a copy or the program's own. */
+  readonly relation: "same" | "copy" | "similar";
 }
 
-/** Records that a read has filled the `_key` of a document. */
-export function markFetched(document: Record<string, unknown>): void {
-  Object.assign(document, { [FETCHED]: { key: document["_key"] } });
+interface Read {
+  readonly key: string;
+  readonly collection: string;
+  readonly names: readonly string[];
 }
 
-/** The mark of a document that still has the key that a read filled in. */
-export function fetchedKey(document: unknown): FetchedKey | undefined {
-  if (!isObject(document)) {
-    return undefined;
+/** The reads of one client that have filled an optional `_key`. */
+export class FetchedKeys {
+  /** The client's option. */
+  readonly fillKeys: boolean | undefined;
+  readonly #results = new WeakMap<object, Read | null>();
+  /** The latest reads, by key and revision. */
+  readonly #recent = new Map<string, Read>();
+
+  constructor(fillKeys: boolean | undefined) {
+    this.fillKeys = fillKeys;
   }
-  const mark = (document as { [FETCHED]?: FetchedKey })[FETCHED];
-  return mark !== undefined && mark.key === document["_key"] ? mark : undefined;
+
+  /** Records that a read has filled the `_key` of a document. */
+  record(document: Record<string, unknown>, collection: string): void {
+    const read = { key: String(document["_key"]), collection, names: Object.keys(document) };
+    this.#results.set(document, read);
+    this.#recent.delete(labelOf(document));
+    this.#recent.set(labelOf(document), read);
+    if (this.#recent.size > READS_MAX) {
+      this.#recent.delete(this.#recent.keys().next().value as string);
+    }
+  }
+
+  /** Records a document whose `_key` the program has asked for, and which is therefore no copy. */
+  recordExplicit(document: unknown): void {
+    if (this.#recent.size > 0 && isObject(document)) {
+      this.#results.set(document, null);
+    }
+  }
+
+  /** The read that the `_key` of a document comes from, when it is written to a collection. */
+  find(document: unknown, collection: string): FetchedKey | undefined {
+    if (this.#recent.size === 0 || !isObject(document) || typeof document["_key"] !== "string") {
+      return undefined;
+    }
+    const key = document["_key"];
+    const own = this.#results.get(document);
+    if (own !== undefined) {
+      return own?.key === key ? { key, read: own, relation: "same" } : undefined;
+    }
+    const read = this.#recent.get(labelOf(document));
+    const names = Object.keys(document);
+    // The rows of a query have an `_id`.
+    if (read === undefined || "_id" in document || !names.includes("_key")) {
+      return undefined;
+    }
+    if (document["_rev"] !== undefined) {
+      return { key, read, relation: "copy" };
+    }
+    const isSimilar = read.collection === collection && read.names.every((name, at) => name === names[at]);
+    return isSimilar ? { key, read, relation: "similar" } : undefined;
+  }
+}
+
+function labelOf({ _key, _rev }: Record<string, unknown>): string {
+  return `${String(_rev)}/${String(_key)}`;
 }

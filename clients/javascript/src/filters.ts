@@ -7,6 +7,7 @@ import { invalidArgument, typeTag } from "./validation.js";
 // More than the operators of a filter can nest.
 const DEPTH_MAX = 64;
 const PULL_CONDITION = /"\$(?!each")\w+":/;
+const RANGE_OPERATOR = /^\$[gl]te?$/;
 const SIGNS = new Map<unknown, string>([
   [1, ""],
   ["asc", ""],
@@ -15,11 +16,14 @@ const SIGNS = new Map<unknown, string>([
 ]);
 
 /** Encodes a filter or the operands of `pull`, with `$regex` in place of each RegExp. */
-export function encodeFilter(filter: unknown, formats: ValueFormats): RawJson {
-  return new RawJson(encodeStrict(withPatterns(filter, 0), formats));
+export function encodeFilter(filter: unknown, formats: ValueFormats, isWrite = false): RawJson {
+  const checkBound = (bound: unknown): void => {
+    formats.checkBound(bound, isWrite);
+  };
+  return new RawJson(encodeStrict(withPatterns(filter, 0, checkBound), formats));
 }
 
-function withPatterns(value: unknown, depth: number): unknown {
+function withPatterns(value: unknown, depth: number, checkBound: (bound: unknown) => void): unknown {
   if (
     typeof value !== "object" ||
     value === null ||
@@ -36,9 +40,16 @@ function withPatterns(value: unknown, depth: number): unknown {
       return { $regex: source, $options: flags.replace(/[dg]/g, "") };
     }
     case "Array":
-      return (value as unknown[]).map((item) => withPatterns(item, depth + 1));
+      return (value as unknown[]).map((item) => withPatterns(item, depth + 1, checkBound));
     case "Object":
-      return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withPatterns(field, depth + 1)]));
+      return Object.fromEntries(
+        Object.entries(value).map(([name, field]) => {
+          if (RANGE_OPERATOR.test(name)) {
+            checkBound(field);
+          }
+          return [name, withPatterns(field, depth + 1, checkBound)];
+        }),
+      );
     default:
       return value;
   }

@@ -3,16 +3,24 @@
  * The JavaScript SDK of ThemisDB.
  *
  * ```ts
- * import { ThemisClient } from "themis-js";
+ * import { connect } from "themis-js";
  *
- * const client = new ThemisClient({ endpoints: ["http://127.0.0.1:8080"] });
- * await client.put("document", "users", uuid, { name: "Alice" });
- * await client.get("document", "users", uuid); // { name: "Alice" }
+ * const users = connect("http://127.0.0.1:8080/shop").collection("users");
+ * await users.put("alice", { name: "Alice" });
+ * await users.get("alice"); // { _key: "alice", _rev: "1", name: "Alice" }
  * ```
  *
  * @module
  */
 
+export { connect, type ConnectOptions } from "./database/connect.js";
+export { Database, type DatabaseOptions } from "./database/database.js";
+export { DatabaseTransaction, type NoCallOptions, type TransactionDocuments } from "./database/database_transaction.js";
+export { DocumentCollection } from "./database/document_collection.js";
+export type { DocumentOperations } from "./database/document_operations.js";
+export type * from "./database/types.js";
+export { ExactNumber } from "./exact_number.js";
+export { Admin } from "./_generated/admin.js";
 export { ERRORS, ErrorCode, type ErrorInfo } from "./_generated/errors.js";
 export { OperationMethods, OperationMethods as AdminMethods } from "./_generated/methods.js";
 export type * from "./_generated/methods.js";

@@ -10,7 +10,9 @@
 
 import { EncodingError } from "./errors.js";
 import { type DecimalDecoding, ExactJsonReader } from "./exact_json_reader.js";
+import { hasInexactNumber, isExactNumber, parseExactly } from "./exact_number.js";
 import { ValueFormats } from "./formats.js";
+import { finerInstant, timeJson } from "./time_values.js";
 import { typeTag } from "./validation.js";
 
 export { utf8Length } from "./platform.js";
@@ -83,6 +85,7 @@ class JsonEncoder {
       return value;
     }
     if (typeof value === "number") {
+      this.#formats.checkNotRounded(value);
       return value > INTEGER_MIN && value < INTEGER_END ? value : NOT_PLAIN;
     }
     if (typeof value !== "object" || depth > DEPTH_MAX || value instanceof RawJson) {
@@ -90,7 +93,7 @@ class JsonEncoder {
     }
     if (hasToJson(value)) {
       const text = value instanceof Date && !Number.isNaN(value.getTime()) ? value.toJSON(String(key)) : null;
-      return typeof text === "string" ? this.#formats.date(text) : NOT_PLAIN;
+      return typeof text === "string" ? this.#formats.date(value as Date, text) : NOT_PLAIN;
     }
     if (Array.isArray(value)) {
       return this.#toPlainArray(value, depth);
@@ -141,9 +144,14 @@ class JsonEncoder {
         return quote(value);
       case "number":
         checkNumber(value);
+        this.#formats.checkNotRounded(value);
         return value > INTEGER_MIN && value < INTEGER_END ? String(value) : value.toExponential();
-      case "boolean":
       case "bigint":
+        if (this.#formats.isLossless && (value < INTEGER_MIN || value >= INTEGER_END)) {
+          throw new EncodingError("cannot encode an integer outside -2^63 to 2^64-1: use a decimal or a string");
+        }
+        return String(value);
+      case "boolean":
         return String(value);
       case "object":
         return value === null ? "null" : this.#stringifyObject(value, key, depth);
@@ -159,7 +167,14 @@ class JsonEncoder {
     if (value instanceof RawJson) {
       return value.text;
     }
+    if (isExactNumber(value)) {
+      return decimalLiteral(value.digits);
+    }
     const tag = typeTag(value);
+    if (tag === "Temporal.ZonedDateTime" && this.#formats.isLossless) {
+      // Its own text rounds the offset to minutes.
+      return this.#stringify((value as { toInstant(): unknown }).toInstant(), key, depth);
+    }
     const base64 =
       tag === "Uint8Array" || tag === "ArrayBuffer" ? this.#formats.base64(value as Uint8Array | ArrayBuffer) : null;
     if (base64 !== null) {
@@ -170,8 +185,11 @@ class JsonEncoder {
     }
     const replacement = hasToJson(value) ? value.toJSON(key) : value;
     if (typeof replacement === "string") {
-      return this.#formats.isNumber(value, replacement)
-        ? decimalLiteral(replacement)
+      if (this.#formats.isNumber(value, replacement)) {
+        return decimalLiteral(replacement);
+      }
+      return this.#formats.isLossless
+        ? (timeJson(finerInstant(value, replacement)) ?? quote(replacement))
         : quote(this.#formats.datetime(replacement));
     }
     if (replacement !== value) {
@@ -279,7 +297,10 @@ const LONG_DIGITS = /\d{16}/;
  */
 export function decodeJson(text: string, integers: Integers = "number", decimals?: DecimalDecoding): unknown {
   const value: unknown = JSON.parse(text);
-  const needsSource = decimals !== undefined || (integers === "bigint" && LONG_DIGITS.test(text));
+  const needsSource =
+    decimals?.parse === parseExactly
+      ? hasInexactNumber(text)
+      : decimals !== undefined || (integers === "bigint" && LONG_DIGITS.test(text));
   return needsSource ? new ExactJsonReader(text, integers === "bigint", decimals).value() : value;
 }
 

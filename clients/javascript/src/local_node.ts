@@ -96,8 +96,11 @@ function run(
   );
   const output = openSync(log, "w");
   try {
-    const program = globalThis.process.env[VARIABLE] ?? PROGRAM;
-    const node = spawn(program, [...fixed, ...options], { cwd: directory, env, stdio: ["ignore", output, output] });
+    const node = spawn(serverProgram(), [...fixed, ...options], {
+      cwd: directory,
+      env,
+      stdio: ["ignore", output, output],
+    });
     // A node that is never stopped must not keep the test process alive.
     node.unref();
     return node;
@@ -116,7 +119,7 @@ async function readyUrl(node: ChildProcess, log: string): Promise<string> {
   for (;;) {
     await sleep(POLL_MS, undefined);
     if (failure !== undefined) {
-      throw new ConfigurationError(startFailure(failure));
+      throw new ConfigurationError(startFailure(failure.message));
     }
     const hasEnded = node.exitCode !== null || node.signalCode !== null;
     const text = readFileSync(log, "utf8");
@@ -131,9 +134,15 @@ async function readyUrl(node: ChildProcess, log: string): Promise<string> {
   }
 }
 
-function startFailure(error: Error): string {
+/** The server's executable. */
+export function serverProgram(): string {
+  return globalThis.process.env[VARIABLE] ?? PROGRAM;
+}
+
+/** Explains why the server's executable could not be run. */
+export function startFailure(reason: string): string {
   const configured = globalThis.process.env[VARIABLE];
   return configured === undefined
     ? `${PROGRAM} was not found: install it (\`pip install ${PROGRAM}\`), or set ${VARIABLE} to its path`
-    : `cannot run ${VARIABLE}=${JSON.stringify(configured)}: ${error.message}`;
+    : `cannot run ${VARIABLE}=${JSON.stringify(configured)}: ${reason}`;
 }

@@ -4,6 +4,7 @@ import type { ArrayMatching } from "./_generated/models.js";
 import { ConfigurationError } from "./errors.js";
 import { type Consistency, ReadConsistency } from "./consistency.js";
 import type { DecimalParser } from "./exact_json_reader.js";
+import { FetchedKeys } from "./fetched_keys.js";
 import { type BytesFormat, type DatetimeFormat, type DecimalFormat, ValueFormats } from "./formats.js";
 import type { Hooks } from "./hooks.js";
 import type { Integers } from "./json.js";
@@ -60,7 +61,7 @@ export interface ClientOptions {
   readonly namespace?: string;
   /** Timeout of a call, including retries and backoff. Default: 30,000, but a day for a statement that writes in bulk. */
   readonly timeout?: number;
-  /** Maximum number of retries per call. Default: 3. */
+  /** Maximum number of retries per call. Default: 3, not counting failover, which only the timeout ends. */
   readonly maxRetries?: number;
   /** A bearer token, or a callback that returns one. Default: THEMIS_TOKEN, unless `user` is set. */
   readonly token?: Token;
@@ -80,7 +81,7 @@ export interface ClientOptions {
   readonly connectTimeout?: number;
   /** The full retry policy. Its `retriesMax` overrides `maxRetries`. */
   readonly retry?: RetryOptions;
-  /** Limits the retries of all calls together; clients may share a RetryBudget. */
+  /** Limits the retries of all calls together; clients may share a RetryBudget. If set, failover spends it too. */
   readonly retryBudget?: RetryBudget | RetryBudgetOptions;
   /**
    * Whether to generate an idempotency key for each write, which makes it safe to retry. Without one, a write that may
@@ -101,6 +102,7 @@ export interface ClientOptions {
   /**
    * How integers beyond ±(2^53-1) in documents are read: rounded, as JSON.parse does (`"number"`, the default), or
    * exactly, as BigInts (`"bigint"`; then only those integers are BigInts). BigInts are always written exactly.
+   * Unless `"number"` is set explicitly, a read that rounds a number warns, and writing a rounded integer back throws.
    */
   readonly integers?: Integers;
   /**
@@ -187,7 +189,12 @@ export interface ResolvedOptions {
   readonly timeoutMs: number;
   readonly hasDefaultTimeout: boolean;
   readonly retry: RetryPolicy;
+  /** Whether the retry count includes failover, because it or the backoff was set. */
+  readonly limitsFailover: boolean;
   readonly budget: RetryBudget;
+  readonly hasDefaultBudget: boolean;
+  /** Whether a query that writes gets a generated idempotency key and is retried. */
+  readonly retriesWriteQueries?: boolean;
   readonly hooks: readonly Hooks[];
   readonly idempotencyKeys: boolean;
   readonly arrayMatching: ArrayMatching | undefined;
@@ -195,13 +202,15 @@ export interface ResolvedOptions {
   readonly userAgent: string;
   readonly parallel: number;
   readonly integers: Integers;
+  /** False if the program has asked for numbers to be rounded. */
+  readonly reportsRounding: boolean;
   readonly formats: ValueFormats;
   readonly parseDecimal: DecimalParser | undefined;
   readonly read: ReadConsistency;
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
   readonly sessions: boolean;
-  readonly fillKeys: boolean | undefined;
+  readonly fetchedKeys: FetchedKeys;
 }
 
 /** Browsers have no `process`. */
@@ -343,6 +352,8 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     hasDefaultTimeout: options.timeout === undefined,
     retry: new RetryPolicy({ ...retry, retriesMax: retry.retriesMax ?? maxRetries }),
     budget: isBudget(retryBudget) ? retryBudget : new RetryBudget(retryBudget),
+    hasDefaultBudget: options.retryBudget === undefined,
+    limitsFailover: (options.maxRetries ?? retry.retriesMax ?? retry.backoffBaseMs ?? retry.backoffMaxMs) !== undefined,
     hooks: [...(hooks as readonly Hooks[])],
     idempotencyKeys,
     arrayMatching:
@@ -353,13 +364,14 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,
     integers,
+    reportsRounding: options.integers !== "number",
     formats: new ValueFormats(datetimes, decimals, bytes),
     parseDecimal: options.parseDecimal,
     read: new ReadConsistency(options),
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),
     sessions,
-    fillKeys,
+    fetchedKeys: new FetchedKeys(fillKeys),
   };
 }
 
@@ -378,15 +390,17 @@ export function defaultToken(): string | undefined {
   return token === "" ? undefined : token;
 }
 
-/** The endpoints from the environment, or the local default. */
+/** The URLs from the environment, or the local default, and the variable that they come from. */
+export function defaultUrls(): { readonly urls: string; readonly variable: string } {
+  const { env = {} } = (globalThis as Environment).process ?? {};
+  const variable = URL_VARIABLES.find((name) => (env[name] ?? "").trim() !== "");
+  return variable === undefined ? { urls: DEFAULT_ENDPOINT, variable: "" } : { urls: env[variable] ?? "", variable };
+}
+
 function defaultEndpoints(): Endpoint[] {
-  const { process } = globalThis as Environment;
-  const variable = URL_VARIABLES.find((name) => (process?.env?.[name] ?? "").trim() !== "");
-  if (variable === undefined) {
-    return parseEndpoints(DEFAULT_ENDPOINT);
-  }
+  const { urls, variable } = defaultUrls();
   try {
-    return parseEndpoints(process?.env?.[variable]);
+    return parseEndpoints(urls);
   } catch (error) {
     throw new ConfigurationError(`${variable}: ${(error as ConfigurationError).message}`);
   }

@@ -12,7 +12,9 @@ export const LONG_POLLS_MAX = FEED_POOL_SIZE - 8;
 
 /** Creates the default transport. Throws ConfigurationError. */
 export function defaultTransport({ tls, poolSize, connectTimeout }: Partial<ClientOptions>): Transport {
-  return new CoalescingTransport(new NodeTransport({ tls, poolSize, connectTimeout }));
+  const pool = new NodeTransport({ tls, poolSize, connectTimeout });
+  // One connection sends calls in the order made. Queueing some of them for sharing would let others overtake.
+  return poolSize === 1 ? pool : new CoalescingTransport(pool);
 }
 
 /** A scope that follows a function across `await`. */

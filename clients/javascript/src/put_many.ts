@@ -15,7 +15,14 @@ import type { Address, DocumentKey } from "./addresses.js";
 import type { EncodedPut } from "./batch.js";
 import { BatchFailure, type BatchResult, PutManyError, PutManyResult } from "./batch_result.js";
 import { primaryKeyOf } from "./primary_keys.js";
-import { type KeyContext, type KeyedDocument, keyText, splitKey, stripSystemAttributes } from "./system_attributes.js";
+import {
+  hiddenKey,
+  type KeyContext,
+  type KeyedDocument,
+  keyText,
+  splitKey,
+  stripSystemAttributes,
+} from "./system_attributes.js";
 import type { WriteResult } from "./entities.js";
 import {
   CallError,
@@ -28,9 +35,10 @@ import {
   SchemaViolationError,
   type ThemisError,
 } from "./errors.js";
-import { AMBIGUOUS_WRITE, type FetchedKey, fetchedKey } from "./fetched_keys.js";
+import { AMBIGUOUS_WRITE, type FetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
 import { encodeDocument, RawJson, utf8Length } from "./json.js";
+import { membersOf } from "./merge_patch.js";
 import { invalidArgument } from "./validation.js";
 
 const KEYS_MAX = 100_000;
@@ -53,8 +61,12 @@ export interface BulkLoadOptions {
   readonly parallel: number;
   /** Input is not read further after more than this many failures. */
   readonly maxFailures: number;
+  /** Converts an input item. What it throws is the failure of that item. */
+  readonly convert: (item: unknown) => unknown;
   /** Writes a batch. */
   readonly write: (puts: readonly EncodedPut[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
+  /** Reads documents, with null for missing ones. */
+  readonly read: (keys: readonly string[]) => Promise<(object | null)[]>;
   /** Fetches the schema of the collection. */
   readonly schema: () => Promise<CollectionSchema>;
 }
@@ -136,7 +148,7 @@ class BulkLoad {
   /** The UUIDs of documents that were sent again under their primary keys. */
   readonly #repeated = new Set<string>();
   /** Whether several documents came from the same read, which makes them copies. */
-  readonly #isCopied = new WeakMap<FetchedKey, boolean>();
+  readonly #isCopied = new WeakMap<object, boolean>();
   #schema: CollectionSchema | undefined;
   /** Resolves when the batch that was sent last is settled. */
   #last: Promise<void> = Promise.resolve();
@@ -189,13 +201,16 @@ class BulkLoad {
   #encode(input: unknown, position: number): Entry | null {
     let key = "";
     try {
-      const { key: given, address, document } = this.#splitInput(input);
+      const item = this.#options.convert(input);
+      const { key: given, address: own, document } = this.#splitInput(item);
       key = given ?? "";
       const json = encodeDocument(document, this.#options.keys.formats);
-      const fetched = fetchedKey(input);
-      const isCopy = fetched !== undefined && this.#isCopied.has(fetched);
+      const { keys } = this.#options;
+      const fetched = own === null ? hiddenKey(item, keys) : keys.fetchedKeys.find(item, keys.collection);
+      const address = own ?? (fetched === undefined ? null : keys.locate(fetched.key));
+      const isCopy = fetched !== undefined && this.#isCopied.has(fetched.read);
       if (fetched !== undefined) {
-        this.#isCopied.set(fetched, isCopy);
+        this.#isCopied.set(fetched.read, isCopy);
       }
       return address === null || isCopy
         ? (this.#primaryKeyEntry(position, json) ?? this.#generatedEntry(position, json))
@@ -308,6 +323,7 @@ class BulkLoad {
       );
     }
     const retries: Entry[] = [];
+    const ambiguous: Entry[] = [];
     for (const entry of entries) {
       const error = errors.get(entry);
       const keyed =
@@ -318,10 +334,13 @@ class BulkLoad {
         this.#repeated.add(keyed.address.urn.uuid);
         retries.push(keyed);
       } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
-        if (this.#isCopied.get(entry.fetched) === true) {
+        if (this.#isCopied.get(entry.fetched.read) === true) {
           retries.push(this.#generatedEntry(entry.position, entry.json));
+        } else if (entry.fetched.relation === "similar" || this.#options.keys.fetchedKeys.fillKeys === true) {
+          this.#repeated.add(entry.address.urn.uuid);
+          retries.push(keyedEntry(entry.position, entry.address, entry.json));
         } else {
-          this.#recordOutcome(entry, new ConfigurationError(AMBIGUOUS_WRITE));
+          ambiguous.push(entry);
         }
       } else if (error === undefined && this.#repeated.has(entry.address.urn.uuid)) {
         // An earlier document with its key may have been written after it.
@@ -335,6 +354,26 @@ class BulkLoad {
       for (const entry of retries) {
         this.#recordOutcome(entry, left.get(entry));
       }
+    }
+    if (ambiguous.length > 0) {
+      await this.#acceptUnchanged(ambiguous);
+    }
+  }
+
+  /** A fetched document that equals the stored one counts as written. One that differs may be meant as a copy. */
+  async #acceptUnchanged(entries: readonly Entry[]): Promise<void> {
+    let stored: string[] = [];
+    let failure: ThemisError = new ConfigurationError(AMBIGUOUS_WRITE);
+    try {
+      const documents = await this.#options.read(entries.map(({ address }) => address.urn.uuid));
+      stored = documents.map((document) =>
+        document === null ? "" : sortedMembers(encodeDocument(document, this.#options.keys.formats)),
+      );
+    } catch (error) {
+      failure = this.#stop(error) ?? failure;
+    }
+    for (const [index, entry] of entries.entries()) {
+      this.#recordOutcome(entry, stored[index] === sortedMembers(entry.json) ? undefined : failure);
     }
   }
 
@@ -390,13 +429,17 @@ class BulkLoad {
   }
 }
 
+function sortedMembers(json: string): string {
+  return JSON.stringify([...membersOf(json)].sort());
+}
+
 /** Whether an error reports that the key does not match the document's primary key. */
 function isPrimaryKeyMismatch(error: ThemisError | undefined): boolean {
   return error instanceof SchemaViolationError && error.violations.some(({ rule }) => rule === "primary_key");
 }
 
 /** Converts the input to an iterable. Throws ConfigurationError. */
-function toIterable(documents: Documents<object>): Iterable<unknown> | AsyncIterable<unknown> {
+export function toIterable(documents: Documents<object>): Iterable<unknown> | AsyncIterable<unknown> {
   if (typeof documents === "object" && (documents as unknown) !== null) {
     if (Symbol.asyncIterator in documents || Symbol.iterator in documents) {
       return documents as Iterable<unknown>;

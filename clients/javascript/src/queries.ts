@@ -2,7 +2,7 @@
  * Runs AQL queries.
  *
  * A read-only query is retried if its response is lost. One that may write is never sent again once it may have
- * arrived, because its outcome is unknown.
+ * arrived, unless `retriesWriteQueries` gives it an idempotency key.
  */
 
 import { queryAqlBody, queryAqlOptionNames, type QueryOptions as GeneratedQueryOptions } from "./_generated/methods.js";
@@ -77,6 +77,7 @@ export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
 );
 
 const MATCH_BY_EXAMPLE = /\bmatches\s*\(|\bupsert\s*@/i;
+const RANGE_PARAMETER = /[<>]=?\s*@(\w+)|@(\w+)\s*[<>]/g;
 const PAGE_SIZE = 1000;
 const ROWS_MAX = 100_000;
 const CLOSE_TIMEOUT_MS = 5000;
@@ -250,8 +251,9 @@ export class RowReader<T> {
     }
     const mayWrite = WRITE_KEYWORD.test(this.#text);
     const { parts, headers, anyReplica } = requestOf(this.#core, this.#text, this.#params, this.#options);
-    // A key does not make the query repeatable: release 0.3 ignores it.
-    Object.assign(headers, keyHeader(this.#core, this.#options.idempotencyKey ?? false));
+    const { idempotencyKey } = this.#options;
+    const generatesKey = mayWrite && this.#core.options.retriesWriteQueries === true;
+    Object.assign(headers, keyHeader(this.#core, generatesKey ? idempotencyKey : (idempotencyKey ?? false)));
     const { queryAql } = OPERATIONS;
     const overrides = mayWrite
       ? { once: true, repeatable: false, outlastsTimeout: outlastsTimeout(this.#core, this.#text, this.#options) }
@@ -312,6 +314,9 @@ export function sessionRead(
 
 /** Parameters may be documents, whose undefined fields are omitted, unless the query could use them as filters. */
 function encodeParams(core: ClientCore, text: string, params: QueryParams): QueryParams | RawJson {
+  for (const [, after, before] of isObject(params) ? text.matchAll(RANGE_PARAMETER) : []) {
+    core.options.formats.checkBound(params[after ?? before ?? ""], WRITE_KEYWORD.test(text));
+  }
   const isStrict = !isObject(params) || Object.values(params).includes(undefined) || MATCH_BY_EXAMPLE.test(text);
   return isStrict ? params : new RawJson(encodeDocument(params, core.options.formats));
 }

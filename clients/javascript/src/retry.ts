@@ -12,7 +12,7 @@ import { checkOptionNames, invalidArgument } from "./validation.js";
 
 /** Retry limits and backoff of a call. */
 export interface RetryOptions {
-  /** Maximum number of retries, not counting 421 redirects. Default: 3. */
+  /** Maximum number of retries, not counting 421 redirects. Default: 3, plus failover unless the backoff is set. */
   readonly retriesMax?: number;
   /** Upper bound of the first backoff in milliseconds. Default: 50. */
   readonly backoffBaseMs?: number;

@@ -5,8 +5,8 @@
  */
 
 import type { QueryStats, QueryWarning } from "./_generated/models.js";
-import type { ClientCore } from "./core.js";
-import { ApiError } from "./errors.js";
+import type { CallReply, ClientCore } from "./core.js";
+import { ApiError, EncodingError } from "./errors.js";
 import { PageBuffer } from "./paging.js";
 import { type QueryOptions, type QueryParams, RowReader } from "./queries.js";
 import { backgroundTimer } from "./wait.js";
@@ -17,6 +17,13 @@ const RENEWALS_PER_TTL = 3;
 // An iterator that is idle for this long is considered abandoned.
 const ABANDONED_AFTER_MS = 3_600_000;
 
+/** How an iterator gets its rows. */
+interface RowSource<T> {
+  /** Replaces the first request. */
+  readonly send?: () => Promise<CallReply>;
+  readonly decode?: (row: unknown) => T;
+}
+
 /** Iterates over the rows of a query, fetching pages on demand. */
 export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
   readonly #core: ClientCore;
@@ -24,13 +31,19 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
   readonly #pages: PageBuffer<T>;
   readonly #renewMs: number;
   #consumedAt = 0;
-  #failure: ApiError | null = null;
+  #failure: ApiError | EncodingError | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** @internal */
-  constructor(core: ClientCore, text: string, params: QueryParams, options: QueryOptions) {
+  constructor(
+    core: ClientCore,
+    text: string,
+    params: QueryParams,
+    options: QueryOptions,
+    { send, decode }: RowSource<T> = {},
+  ) {
     this.#core = core;
-    const reader = new RowReader<T>(core, text, params, options);
+    const reader = new RowReader<T>(core, text, params, options, send);
     this.#reader = reader;
     this.#renewMs = ((options.idleTtlS ?? IDLE_TTL_S) * 1000) / RENEWALS_PER_TTL;
     this.#pages = new PageBuffer(async (size) => {
@@ -38,7 +51,7 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
         throw this.#failure;
       }
       const items = await reader.fetch(undefined, size);
-      return { items, isLast: reader.cursor === undefined };
+      return { items: decode === undefined ? items : items.map(decode), isLast: reader.cursor === undefined };
     });
   }
 
@@ -104,7 +117,7 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
     if (!this.#pages.isFetching) {
       // A server error is thrown by the next fetch. After a transport error, that fetch simply retries.
       await this.#pages.fetch(1).catch((error: unknown) => {
-        this.#failure = error instanceof ApiError ? error : null;
+        this.#failure = error instanceof ApiError || error instanceof EncodingError ? error : null;
       });
     }
     this.#scheduleKeepAlive();

@@ -7,9 +7,9 @@
 
 import type { SystemAttributes } from "./document_types.js";
 import { EncodingError } from "./errors.js";
-import { markFetched } from "./fetched_keys.js";
+import type { FetchedKeys } from "./fetched_keys.js";
 import { isObject } from "./shapes.js";
-import { withKey } from "./system_attributes.js";
+import { withKey, withOriginOf } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
@@ -65,16 +65,25 @@ const hasOptionalKey = /* @__PURE__ */ new WeakMap<object, boolean>();
  * @throws EncodingError with the paths of the invalid fields.
  */
 export async function readAs<T>(value: unknown, schema: Schema<T>, what = "the value"): Promise<T> {
-  const standard = (schema as Partial<Schema<T>> | null)?.["~standard"];
-  if (typeof standard?.validate !== "function") {
+  const read = await checkSchema(schema)["~standard"].validate(value);
+  if (read.issues !== undefined) {
+    throw schemaMismatch(what, read.issues);
+  }
+  return read.value as T;
+}
+
+/** Throws ConfigurationError unless the argument is a Standard Schema. */
+export function checkSchema<T>(schema: Schema<T>): Schema<T> {
+  if (typeof (schema as Partial<Schema<T>> | null)?.["~standard"]?.validate !== "function") {
     throw invalidArgument("type", "a Standard Schema, such as one from zod, valibot or arktype", schema);
   }
-  const read = await standard.validate(value);
-  if (read.issues === undefined) {
-    return read.value as T;
-  }
-  const messages = read.issues.slice(0, ISSUES_SHOWN).map((issue) => `${pathPrefix(issue)}${issue.message}`);
-  throw new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`);
+  return schema;
+}
+
+/** The error for a value that a schema refuses. */
+export function schemaMismatch(what: string, issues: readonly SchemaIssue[]): EncodingError {
+  const messages = issues.slice(0, ISSUES_SHOWN).map((issue) => `${pathPrefix(issue)}${issue.message}`);
+  return new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`);
 }
 
 /** Parses a document with the schema, if there is one. `label` names it in errors. */
@@ -88,17 +97,19 @@ export async function parseDocument<T>(
     : readAs(document, schema, label.toString());
 }
 
-/** Like `parseDocument`, for the result of `get`. `fillKeys` is the client's option. */
+/** Like `parseDocument`, for the result of `get`. A handle with a type always fills the key. */
 export async function parseFetched<T>(
   document: unknown,
   schema: Schema<T> | undefined,
   label: { toString(): string },
-  fillKeys: boolean | undefined,
+  { fetchedKeys, collection, hasType = false }: { fetchedKeys: FetchedKeys; collection: string; hasType?: boolean },
 ): Promise<T | null> {
   if (document === null || schema === undefined) {
     return document as T | null;
   }
-  const parsed = await readAs(document, schema, label.toString());
+  const fillKeys = hasType || fetchedKeys.fillKeys;
+  const parsed = withOriginOf(document, await readAs(document, schema, label.toString()));
+  fetchedKeys.recordExplicit(parsed);
   if (fillKeys === true || !isObject(parsed) || !Object.prototype.propertyIsEnumerable.call(parsed, "_key")) {
     return parsed;
   }
@@ -112,7 +123,7 @@ export async function parseFetched<T>(
   if (fillKeys === false) {
     delete result["_key"];
   } else {
-    markFetched(result);
+    fetchedKeys.record(result, collection);
   }
   return (Object.isFrozen(parsed) ? Object.freeze(result) : result) as T;
 }
@@ -123,11 +134,11 @@ export async function parseEntity<E extends { urn: Urn; name: string | null; ver
   schema: Schema<T> | undefined,
 ): Promise<Omit<E, "doc"> & { doc: T }> {
   const { urn, name, doc } = entity;
-  withKey(doc, name ?? urn.uuid, entity.version);
+  withKey(doc, name ?? urn.uuid, entity.version, urn);
   if (schema === undefined) {
     return entity as E & { doc: T };
   }
-  return { ...entity, doc: (await parseDocument(doc, schema, urn)) as T };
+  return { ...entity, doc: withOriginOf(doc, await parseDocument(doc, schema, urn)) as T };
 }
 
 /** Parses a query row with the schema, if there is one. Its system attributes are kept, even by a strict schema. */

@@ -7,13 +7,18 @@
 
 import type { Address, DocumentKey, KeyResolver } from "./addresses.js";
 import { ConfigurationError } from "./errors.js";
-import { fetchedKey } from "./fetched_keys.js";
+import type { FetchedKey, FetchedKeys } from "./fetched_keys.js";
 import type { ValueFormats } from "./formats.js";
 import { decodeJson, encodeDocument, hasToJson, RAW_DECIMALS } from "./json.js";
+import { membersOf, objectOf } from "./merge_patch.js";
 import { isObject } from "./shapes.js";
+import type { Urn } from "./urn.js";
 import { typeTag } from "./validation.js";
 
 const SYSTEM_ATTRIBUTES: ReadonlySet<string> = new Set(["_key", "_id", "_rev"]);
+
+/** Where a document was read. `isKeyless`: it is the result of a schema that has no `_key`. */
+type Origin = [key: string, version: number, urn: Urn | undefined, isKeyless?: true];
 
 const HIDDEN = Symbol("key and version");
 // Shared by all documents: a getter per document would make V8 store them as slow dictionaries.
@@ -23,7 +28,7 @@ const REVISION_ACCESSOR = /* @__PURE__ */ hiddenAccessor("_rev", 1);
 function hiddenAccessor(name: string, index: 0 | 1): PropertyDescriptor {
   return {
     configurable: true,
-    get(this: { [HIDDEN]: [key: string, version: number] }) {
+    get(this: { [HIDDEN]: Origin }) {
       return String(this[HIDDEN][index]);
     },
     // An assigned attribute is an ordinary field.
@@ -40,6 +45,7 @@ export interface KeyContext {
   readonly locate: KeyResolver;
   /** The client's value encodings. */
   readonly formats: ValueFormats;
+  readonly fetchedKeys: FetchedKeys;
 }
 
 /** A document split into its key and its stored fields. */
@@ -68,6 +74,20 @@ export function splitKey(document: object, keys: KeyContext): KeyedDocument {
   return { key: address === null ? null : keyText(address), address, document: storedFields(members) };
 }
 
+/** Takes the system attributes out of the JSON of a document. */
+export function splitEncoded(document: string): { system: object; document: string } {
+  if (!document.includes('"_')) {
+    return { system: {}, document };
+  }
+  const members = membersOf(document);
+  const system: Record<string, unknown> = {};
+  for (const name of SYSTEM_ATTRIBUTES) {
+    system[name] = JSON.parse(members.get(name) ?? "null");
+    members.delete(name);
+  }
+  return { system, document: objectOf(members) };
+}
+
 function ownAddress(members: Record<string, unknown>, keys: KeyContext): Address | null {
   const key = isVisible(members, "_key") ? (members["_key"] ?? null) : null;
   const id = isVisible(members, "_id") ? (members["_id"] ?? null) : null;
@@ -85,7 +105,7 @@ function ownAddress(members: Record<string, unknown>, keys: KeyContext): Address
 /** Removes the system attributes. Throws ConfigurationError if they contradict `key`. */
 export function stripSystemAttributes(document: object, key: DocumentKey, keys: KeyContext): object {
   const { key: embeddedKey, document: rest } = splitKey(document, keys);
-  if (embeddedKey !== null && fetchedKey(document) === undefined) {
+  if (embeddedKey !== null && keys.fetchedKeys.find(document, keys.collection) === undefined) {
     checkSame(embeddedKey, key, keys);
   }
   return rest;
@@ -100,25 +120,47 @@ export function keyText({ urn, name }: Address): string {
  * Adds a non-enumerable `_key` and `_rev` to a document that was read. Schemas and typed code can read them, but JSON,
  * comparisons and writes skip them, so the document can still be stored under another key.
  */
-export function withKey<D>(document: D, key: string, version = 0): D {
+export function withKey<D>(document: D, key: string, version = 0, urn?: Urn): D {
   if (document !== null) {
-    withRevision(document, key, version);
+    withRevision(document, key, version, urn);
     Object.defineProperty(document, "_key", KEY_ACCESSOR);
   }
   return document;
 }
 
 /** Like `withKey`, for a document that has a visible `_key`. */
-export function withRevision<D>(document: D, key: string, version: number): D {
-  Object.defineProperty(document, HIDDEN, { value: [key, version], configurable: true });
+export function withRevision<D>(document: D, key: string, version: number, urn?: Urn): D {
+  Object.defineProperty(document, HIDDEN, { value: [key, version, urn], configurable: true });
   return version > 0 && !isVisible(document as object, "_rev")
     ? Object.defineProperty(document, "_rev", REVISION_ACCESSOR)
     : document;
 }
 
+/** Lets `hiddenKey` recognize what a schema without a `_key` has made of a document. */
+export function withOriginOf<D>(document: unknown, parsed: D): D {
+  const origin = (document as { [HIDDEN]?: Origin } | null)?.[HIDDEN];
+  return origin !== undefined && isObject(parsed) && !("_key" in parsed) && Object.isExtensible(parsed)
+    ? Object.defineProperty(parsed, HIDDEN, { value: [...origin, true], configurable: true })
+    : parsed;
+}
+
+/** The key of a document that shows none, if it was read from this collection and the program has not cleared it. */
+export function hiddenKey(document: unknown, keys: KeyContext): FetchedKey | undefined {
+  const origin = (document as { [HIDDEN]?: Origin } | null)?.[HIDDEN];
+  if (origin === undefined || !isObject(document) || keys.fetchedKeys.fillKeys === false) {
+    return undefined;
+  }
+  const [key, , urn, isKeyless = false] = origin;
+  const target = keys.locate(key).urn;
+  const isKept = !isVisible(document, "_key") && (isKeyless || "_key" in document);
+  return isKept && urn?.namespace === target.namespace && urn.collection === target.collection
+    ? { key, read: origin, relation: "same" }
+    : undefined;
+}
+
 /** Removes the system attributes if `_key` names the target of the write. The server rejects any others. */
-export function withoutOwnKey(document: unknown, { urn, name }: Address): unknown {
-  if (hasFilledAttributes(document)) {
+export function withoutOwnKey(document: unknown, { urn, name }: Address, fetchedKeys: FetchedKeys): unknown {
+  if (hasFilledAttributes(document, fetchedKeys.find(document, urn.collection))) {
     return storedFields(document as object);
   }
   if (!isObject(document) || !isVisible(document, "_key") || hasToJson(document)) {
@@ -128,13 +170,13 @@ export function withoutOwnKey(document: unknown, { urn, name }: Address): unknow
 }
 
 /** Whether a schema has copied a fetched `_key`, or only the `_rev`, into a document. */
-export function hasFilledAttributes(document: unknown): boolean {
+export function hasFilledAttributes(document: unknown, fetched: FetchedKey | undefined): boolean {
   if (!isObject(document) || hasToJson(document)) {
     return false;
   }
   const rev = isVisible(document, "_rev") && document["_rev"];
   return isVisible(document, "_key")
-    ? fetchedKey(document) !== undefined
+    ? fetched !== undefined
     : typeof rev === "string" && !isVisible(document, "_id") && /^\d+$/.test(rev);
 }
 

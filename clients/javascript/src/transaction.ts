@@ -250,7 +250,7 @@ export function beginTransaction(core: ClientCore, options: TransactionOptions):
 /** Run a function until an attempt commits, fails for another reason than a conflict, or a limit is reached. */
 export async function runTransaction<T>(
   core: ClientCore,
-  run: (transaction: Transaction) => T | Promise<T>,
+  run: (attempt: TransactionAttempt) => T | Promise<T>,
   options: RunTransactionOptions,
 ): Promise<T> {
   const {
@@ -279,7 +279,7 @@ export async function runTransaction<T>(
     let ended: number | undefined;
     let cause: ApiError | null;
     try {
-      const value = await enclosing.run([...outer, attempt], () => run(new Transaction(attempt)));
+      const value = await enclosing.run([...outer, attempt], () => run(attempt));
       ended = clock();
       await attempt.commit();
       return value;
@@ -317,7 +317,8 @@ export async function runTransaction<T>(
 /** The open transactions of other clients that enclose the caller; throws if one is of this client. */
 function checkNotNested(core: ClientCore): TransactionAttempt[] {
   const outer = (enclosing.getStore() ?? []).filter((attempt) => attempt.isOpen);
-  if (outer.some((attempt) => attempt.core === core)) {
+  // The views of a database share its router.
+  if (outer.some((attempt) => attempt.core.router === core.router)) {
     throw new ConfigurationError("transactions cannot be nested: pass the open transaction on instead");
   }
   return outer;

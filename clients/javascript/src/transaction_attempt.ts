@@ -16,7 +16,7 @@ import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf }
 import { type ClientCore, perform } from "./core.js";
 import { type DocumentRequest, requestBody } from "./document_queries.js";
 import { primaryKeyOf, primaryKeySchema, withRowKeys } from "./primary_keys.js";
-import { type KeyContext, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
+import { type KeyContext, splitEncoded, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
 import { formatEtags, getEncoded, type VersionMatch } from "./entities.js";
 import {
   ApiError,
@@ -25,23 +25,20 @@ import {
   TransactionConflictError,
   TransactionEndedError,
 } from "./errors.js";
-import { fetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS, RawJson } from "./json.js";
-import { membersOf, objectOf } from "./merge_patch.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
 import type { CallOptions, NamespaceOption } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { unhandledRejections } from "./platform.js";
 import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
-import { CHECKS_MAX, type CommitOperation, labelOf, localError, TransactionBuffer } from "./transaction_buffer.js";
-import { openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
+import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
+import { isLockTimeout, openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
 import { WatchedPromise } from "./watched_promise.js";
 
 // Commit errors that inconsistent reads could have caused.
 const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
-const SYSTEM_ATTRIBUTES = ["_key", "_id", "_rev"];
 
 /** The settings of one attempt. */
 export interface AttemptOptions {
@@ -209,32 +206,36 @@ export class TransactionAttempt {
     ifMatch: VersionMatch | undefined,
     mustBeNew: boolean,
   ): Promise<void> {
-    const { system, document } = this.#encode(data);
+    const { system, document } = this.#encode(collection, data);
     return this.#write(collection, [key], async (keys) => {
       const address = keys.locate(key);
       stripSystemAttributes(system, key, keys);
       await this.#requireVersion(address, ifMatch);
       if (mustBeNew && (await this.#isTaken(address))) {
-        throw this.#preconditionFailed(address, "already exists");
+        throw this.#buffer.preconditionFailed(address, "already exists");
       }
       await this.#validatePatch(address);
       this.#buffer.put(address, document);
     });
   }
 
-  /** Buffers the creation of an entity, and returns its key. */
-  insert(collection: CollectionRef, data: object): Promise<string> {
-    const { system, document } = this.#encode(data);
-    const fetched = fetchedKey(data)?.key;
+  /** Buffers the creation of an entity, and returns its key. With `replaces`, its primary key may exist. */
+  insert(collection: CollectionRef, data: object, replaces = false): Promise<string> {
+    const { system, document } = this.#encode(collection, data);
+    const fetched = this.core.options.fetchedKeys.find(data, collection.name);
     return this.#write(collection, [], async (keys) => {
-      // If a fetched key is taken, the document is a copy.
-      const isFree = typeof fetched === "string" && !(await this.#isTaken(keys.locate(fetched)));
+      // If a fetched key is taken, a row may have another primary key, and a copy gets a new key.
+      const isFree = fetched !== undefined && !(await this.#isTaken(keys.locate(fetched.key)));
       const explicitKey =
-        (isFree ? fetched : splitKey(system, keys).key) ?? (await this.#primaryKey(collection, document));
+        (isFree ? fetched.key : splitKey(system, keys).key) ??
+        (await this.#primaryKey(collection, document)) ??
+        (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
-      if (explicitKey !== null && (await this.#isTaken(address))) {
-        throw asDuplicateKey(this.#preconditionFailed(address, "already exists"), collection.name, key);
+      if (replaces) {
+        await this.#validatePatch(address);
+      } else if (explicitKey !== null && (await this.#isTaken(address))) {
+        throw asDuplicateKey(this.#buffer.preconditionFailed(address, "already exists"), collection.name, key);
       }
       this.#buffer.put(address, document);
       return key;
@@ -248,7 +249,7 @@ export class TransactionAttempt {
     changes: object,
     ifMatch: VersionMatch | undefined,
   ): Promise<void> {
-    const { system, document } = this.#encode(changes);
+    const { system, document } = this.#encode(collection, changes);
     return this.#write(collection, [key], async (keys) => {
       const address = keys.locate(key);
       stripSystemAttributes(system, key, keys);
@@ -267,6 +268,31 @@ export class TransactionAttempt {
       await this.#validatePatch(address);
       this.#buffer.delete(address);
     });
+  }
+
+  /** Buffers deletes, and returns how many of the entities exist. That counts as a read of them. */
+  deleteExisting(
+    collection: CollectionRef,
+    keys: readonly DocumentKey[],
+    ifMatch: VersionMatch | undefined,
+  ): Promise<number> {
+    this.#checkWritable();
+    const read = this.batchGet(collection, keys);
+    return this.#write(collection, keys, async ({ locate }) => {
+      await read;
+      let count = 0;
+      for (const address of keys.map((key) => locate(key))) {
+        await this.#requireVersion(address, ifMatch);
+        count += this.#buffer.document(address) === null ? 0 : 1;
+        this.#buffer.delete(address);
+      }
+      return count;
+    });
+  }
+
+  /** The `_key` that a key in any of its forms stands for. */
+  keyOf(collection: CollectionRef, key: DocumentKey): Promise<string> {
+    return this.#call(collection, [key], ({ locate }) => Promise.resolve(this.#buffer.keyOf(locate(key))));
   }
 
   /** Ends the attempt, waits for calls that are still running, and sends the writes with the versions that were read. */
@@ -480,11 +506,12 @@ export class TransactionAttempt {
       found = findModel(this.core, namespace, name, this.#options);
       this.#models.set(`${namespace}/${name}`, found);
     }
-    const { formats } = this.core.options;
+    const { formats, fetchedKeys } = this.core.options;
     return withRowKeys(this.core, { model: await found, namespace, name }, input, this.#options, (locate) => ({
       collection: name,
       locate,
       formats,
+      fetchedKeys,
     }));
   }
 
@@ -498,24 +525,16 @@ export class TransactionAttempt {
   }
 
   /** Encodes at once, since the caller may change the object afterwards, and takes the system attributes out. */
-  #encode(data: object): { system: object; document: string } {
-    const document = encodeDocument(data, this.core.options.formats);
-    if (!document.includes('"_')) {
-      return { system: {}, document };
-    }
-    const members = membersOf(document);
-    const system: Record<string, unknown> = {};
-    for (const name of SYSTEM_ATTRIBUTES) {
-      system[name] = JSON.parse(members.get(name) ?? "null");
-      members.delete(name);
-    }
-    return { system: fetchedKey(data) === undefined ? system : {}, document: objectOf(members) };
+  #encode(collection: CollectionRef, data: object): { system: object; document: string } {
+    const { system, document } = splitEncoded(encodeDocument(data, this.core.options.formats));
+    const isFetched = this.core.options.fetchedKeys.find(data, collection.name) !== undefined;
+    return { system: isFetched ? {} : system, document };
   }
 
   #parsed(document: string | null, address: Address, buffer = this.#buffer): unknown {
     const parsed =
       document === null ? null : decodeJson(document, this.core.options.integers, decimalsIn(this.core, null));
-    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn));
+    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn), address.urn);
   }
 
   async #read(urn: Urn): Promise<void> {
@@ -572,21 +591,10 @@ export class TransactionAttempt {
       await this.#read(address.urn);
     }
     if (this.#buffer.document(address) === null) {
-      throw this.#preconditionFailed(address, "does not exist");
+      throw this.#buffer.preconditionFailed(address, "does not exist");
     }
     if (tags !== "*" && !tags.includes(`"${String(this.#buffer.version(address.urn))}"`)) {
-      throw this.#preconditionFailed(address, `does not have the version ${tags}`);
+      throw this.#buffer.preconditionFailed(address, `does not have the version ${tags}`);
     }
   }
-
-  #preconditionFailed(address: Address, reason: string): ApiError {
-    const version = this.#buffer.version(address.urn) ?? 0;
-    const detail = `${labelOf(address)} ${reason}.`;
-    const problem = { code: "precondition_failed", title: "Precondition failed", detail };
-    return localError(412, { ...problem, version: version === 0 ? null : version });
-  }
-}
-
-function isLockTimeout(error: unknown): error is ApiError & { readonly code: "lock_timeout" } {
-  return error instanceof ApiError && error.code === "lock_timeout";
 }

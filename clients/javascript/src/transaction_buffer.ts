@@ -246,6 +246,14 @@ export class TransactionBuffer {
     return Array.from(this.#reads.values(), ({ urn }) => this.#operation(urn));
   }
 
+  /** The error for a condition that the entity, as it was read, does not meet. */
+  preconditionFailed(address: Address, reason: string): ApiError {
+    const version = this.version(address.urn) ?? 0;
+    const detail = `${labelOf(address)} ${reason}.`;
+    const problem = { code: "precondition_failed", title: "Precondition failed", detail };
+    return localError(412, { ...problem, version: version === 0 ? null : version });
+  }
+
   #unwritten(): CommitOperation[] {
     return this.checks().filter(({ urn }) => !this.#writes.has(String(urn)));
   }
@@ -314,12 +322,12 @@ export class TransactionBuffer {
 }
 
 /** The error that the server would respond with, for a problem found before the commit. */
-export function localError(status: number, problem: Readonly<Record<string, unknown>>): ApiError {
+function localError(status: number, problem: Readonly<Record<string, unknown>>): ApiError {
   return apiError(status, { status, ...problem }, { attempts: 0, requestId: "-" });
 }
 
 /** An entity's label in messages: `users/alice`, or its URN if it has no name. */
-export function labelOf({ urn, name }: Address): string {
+function labelOf({ urn, name }: Address): string {
   return name === null ? String(urn) : `${urn.collection}/${name}`;
 }
 

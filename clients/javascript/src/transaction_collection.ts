@@ -69,8 +69,9 @@ export class TransactionCollection<
   get<R = T>(key: DocumentKey, options?: TypeOption<R>): Promise<R | null>;
   async get(key: DocumentKey, options: { readonly type?: Schema<unknown> | undefined } = {}): Promise<unknown> {
     const { type = this.#type } = checkOptionNames(options, ["type"]);
-    const fillKeys = this.#type !== undefined || this.#attempt.core.options.fillKeys;
-    return parseFetched(await this.#attempt.get(this.#collection, key), type, key, fillKeys);
+    const { fetchedKeys } = this.#attempt.core.options;
+    const source = { fetchedKeys, collection: this.#collection.name, hasType: this.#type !== undefined };
+    return parseFetched(await this.#attempt.get(this.#collection, key), type, key, source);
   }
 
   /** Check whether a document exists. This counts as a read of it. */

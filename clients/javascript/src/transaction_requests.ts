@@ -160,3 +160,8 @@ export function refusesModes(error: unknown): boolean {
     (error.detail.includes("member 'mode'") || error.problem["pointer"] === "/mode")
   );
 }
+
+/** Whether a request gave up waiting for another transaction. */
+export function isLockTimeout(error: unknown): error is ApiError & { readonly code: "lock_timeout" } {
+  return error instanceof ApiError && error.code === "lock_timeout";
+}

@@ -262,7 +262,7 @@ test("an empty batch sends no request", async (t) => {
 });
 
 test("a single key or a malformed tuple is rejected", async (t) => {
-  const client = connect(t, ["http://127.0.0.1:9"]);
+  const client = connect(t, [(await serve(t)).url()]);
   await assert.rejects(client.batchGet("document", "users", newUuid()), ConfigurationError);
   await assert.rejects(client.batchGetByUrn(Urn.parse(urn(newUuid()))), ConfigurationError);
   await assert.rejects(client.batchPut("document", "users", [[newUuid()]]), ConfigurationError);

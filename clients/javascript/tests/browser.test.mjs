@@ -18,6 +18,7 @@ const path = (name) => fileURLToPath(new URL(name, import.meta.url));
 const PAGES = {
   "/": ["text/html", path("browser.html")],
   "/browser_page.mjs": ["text/javascript", path("browser_page.mjs")],
+  "/runtimes/scenario.mjs": ["text/javascript", path("runtimes/scenario.mjs")],
   "/themis.mjs": ["text/javascript", path("../dist/browser/themis.mjs")],
 };
 

@@ -1,6 +1,7 @@
 // Runs in the browser. Results are shown as a list and published as `window.finished`.
 
 import * as themis from "/themis.mjs";
+import { runScenario } from "/runtimes/scenario.mjs";
 
 const { ConfigurationError, NOT_MODIFIED, ThemisClient } = themis;
 const parameters = new URLSearchParams(location.search);
@@ -26,6 +27,10 @@ async function rejection(promise) {
 }
 
 const TESTS = {
+  connect: () => runScenario(themis, endpoint),
+  "connect refuses a directory": async () => {
+    same((await rejection(Promise.resolve().then(() => themis.connect("./data")))).name, "ConfigurationError");
+  },
   "put, get, patch, exists, delete": async () => {
     const uuid = newUuid();
     same((await client.put("document", "users", uuid, { name: "Älice", n: 1 })).created, true);

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { z } from "zod";
 import {
+  DuplicateKeyError,
   EntityNotFoundError,
   ignoreOptions,
   InvalidNameError,
@@ -303,6 +304,74 @@ for (const fillKeys of [true, false]) {
     { fillKeys },
   );
 }
+
+live("a fetched object is plain, and writing it again stores no copy", async (seats, db) => {
+  await seats.put("a", { row: 0 });
+  const type = Seat.omit({ _rev: true });
+  assert.deepEqual(await seats.get("a", { type }), { _key: "a", row: 0 });
+  for (const seat of [await seats.get("a", { type }), await seats.get("a", { type: Seat })]) {
+    await assert.rejects(seats.insert(seat), DuplicateKeyError);
+    await assert.rejects(db.insert("document", "users", seat), DuplicateKeyError);
+    await assert.rejects(
+      db.runTransaction((tx) => tx.collection("users").insert(seat)),
+      DuplicateKeyError,
+    );
+  }
+  for (const seat of [
+    await seats.get("a"),
+    await seats.get("a", { type }),
+    await seats.get("a", { type: Seat.pick({ row: true }) }),
+    ...(await seats.batchGet(["a"])),
+  ]) {
+    assert.deepEqual((await seats.putMany([seat])).keys, ["a"]);
+    seat.row++;
+    await assert.rejects(seats.putMany([seat]), /fillKeys/);
+  }
+  await seats.putMany([{ _key: "a", row: 1 }]);
+  const seat = await seats.get("a", { type });
+  await seats.putMany([2, 3].map((row) => ({ ...seat, row })));
+  assert.deepEqual(await rowsOf(seats), [1, 2, 3]);
+});
+
+live(
+  "with recommended, putMany writes a plain fetched object back",
+  async (seats) => {
+    await seats.put("a", { row: 0 });
+    const seat = Object.assign(await seats.get("a"), { row: 1 });
+    await seats.putMany([seat]);
+    assert.deepEqual(await rowsOf(seats), [1]);
+    delete seat._key;
+    await seats.putMany([seat]);
+    assert.deepEqual(await rowsOf(seats), [1, 1]);
+  },
+  { recommended: true },
+);
+
+live(
+  "one connection sends calls in the order made",
+  async (users) => {
+    await users.put("first", {});
+    const calls = [..."abc"].flatMap((key) => [users.put(key, { n: 1 }), users.update(key, { inc: { n: 1 } })]);
+    await Promise.all(calls);
+    assert.equal(await users.count({ n: 2 }), 3);
+  },
+  { poolSize: 1 },
+);
+
+live("rounded integers and ranges over durations warn on reads, and fail writes", async (users, db) => {
+  const warn = test.mock.method(process, "emitWarning", () => {});
+  const [took, short] = ["P2D", "PT1M"].map((text) => ({ toJSON: () => text }));
+  await users.put("a", { id: 2n ** 60n + 1n, took });
+  const found = await users.findOne({ took: { $lt: short } }).finally(() => warn.mock.restore());
+  assert.deepEqual(
+    warn.mock.calls.map((call) => call.arguments[1]),
+    ["ValueOrderWarning", "RoundingWarning"],
+  );
+  await assert.rejects(users.put("a", { ...found }), /rounded.*at \/id/);
+  await assert.rejects(users.deleteWhere({ took: { $lt: short } }), /durations/);
+  await assert.rejects(users.update("a", { max: { took: short } }), /durations/);
+  await assert.rejects(db.query("FOR u IN users FILTER u.took < @short REMOVE u IN users", { short }), /durations/);
+});
 
 live("every read fills the revision", async (plain, db) => {
   const seats = db.collection("users", { type: Seat });

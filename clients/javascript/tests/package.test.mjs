@@ -2,12 +2,22 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import * as themis from "../dist/esm/index.js";
+import { noProgram, serverProgram } from "./node_process.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const own = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -168,6 +178,32 @@ for (const [module, moduleResolution, type] of [
     }
   });
 }
+
+const VITEST = `
+  import { appendFileSync } from "node:fs";
+  import { test as base, expect } from "vitest";
+  import { fixtures } from "themis-js/vitest";
+  const test = base.extend(fixtures);
+  test.fails("a test that fails", async ({ db }) => {
+    await db.collection("users").insert({ _key: "a" });
+    throw new Error("planned");
+  });
+  test("only its own namespace is left", async ({ db }) => {
+    await db.collection("users").insert({ _key: "a" });
+    const names = (await db.admin.listNamespaces()).map(({ name }) => name);
+    expect(names.filter((name) => name.startsWith("test-"))).toEqual([db.namespace]);
+    appendFileSync("nodes.txt", db.client.endpoints[0] + " ");
+  });`;
+
+test("vitest gets one node for the run, and a namespace for each test", { skip: noProgram }, () => {
+  symlinkSync(join(root, "node_modules/vitest"), join(project, "node_modules/vitest"));
+  writeFileSync(join(project, "vitest.config.mjs"), 'export default { test: { globalSetup: ["themis-js/vitest"] } };');
+  ["a", "b"].forEach((name) => writeFileSync(join(project, `${name}.test.mjs`), VITEST));
+  const env = { ...process.env, THEMIS_SERVER: serverProgram, THEMIS_TEST_ENDPOINT: "" };
+  const options = ["run", "--no-file-parallelism", "--test-timeout=120000", "--hook-timeout=120000"];
+  execFileSync(process.execPath, ["node_modules/vitest/vitest.mjs", ...options], { cwd: project, env });
+  assert.match(readFileSync(join(project, "nodes.txt"), "utf8"), /^(\S+ )\1$/);
+});
 
 // The specification is in the repository, not in the package.
 const specification = new URL("../../../server/src/themis_server/_generated/openapi.json", import.meta.url);

@@ -18,7 +18,7 @@ before(async () => {
 after(() => node?.stop());
 
 function run(file) {
-  const options = { env: { ...process.env, THEMIS_ENDPOINT: node.endpoint }, timeout: 60_000 };
+  const options = { env: { ...process.env, THEMIS_URL: node.endpoint }, timeout: 60_000 };
   return new Promise((resolve, reject) => {
     execFile(process.execPath, [file], options, (error, stdout, stderr) => {
       if (error === null) {
@@ -72,7 +72,8 @@ test("the user directory serves its API", { skip: noServer, timeout: 120_000 }, 
   assert.deepEqual([first.users, second], [[bob], { users: [ida], next: null }]);
   assert.equal(await status("GET", "/users?after=nonsense"), 400);
 
-  assert.deepEqual(await json("PATCH", "/users/1", { phone: null }), { ...ida, phone: null });
+  const changed = await json("PATCH", "/users/1", { phone: null });
+  assert.deepEqual(changed, { ...ida, phone: null, _rev: changed._rev });
   assert.equal(await status("PATCH", "/users/1", { email: bob.email }), 409);
   assert.deepEqual(await json("POST", "/users/1/logins"), { logins: 1 });
 

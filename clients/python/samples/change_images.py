@@ -3,21 +3,23 @@
 import os
 from uuid import uuid4
 
-from themis import ThemisClient
+from themis import DatabaseTransaction, connect
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient([endpoint], namespace="samples") as db:
+    with connect(endpoint, namespace="samples") as db:
         orders, payments = names = [f"{name}_{uuid4().hex[:8]}" for name in ("orders", "payments")]
         for name in names:
-            db.create_collection(name, "document", change_images=True)
+            db.admin.create_collection(name, "document", change_images=True)
         saved = db.changes(names, follow=False).position
 
-        db.collection(orders).put("o1", {"state": "open"})
-        with db.transaction() as tx:
+        def pay(tx: DatabaseTransaction) -> None:
             tx.collection(payments).put("p1", {"order": "o1"})
             tx.collection(orders).patch("o1", {"state": "paid"})
+
+        db.collection(orders).put("o1", {"state": "open"})
+        db.transaction(pay)
         db.collection(orders).patch("o1", {"state": "packed"})
 
         commits = 0
@@ -28,7 +30,7 @@ def main() -> None:
                 commits += 1
         assert commits == 3
         for name in names:
-            db.drop_collection(name)
+            db.admin.drop_collection(name)
 
 
 if __name__ == "__main__":

@@ -1,26 +1,24 @@
 """Cache a document and revalidate it: an unchanged document is not sent again."""
 
 import os
-from uuid import uuid4
 
-from themis import NOT_MODIFIED, ThemisClient
+from themis import NOT_MODIFIED, connect
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient([endpoint], namespace="samples") as client:
-        page = str(uuid4())
-        client.put("document", "pages", page, {"title": "Home"})
-        copy = client.get_entity("document", "pages", page)
-        assert copy is not None
+    with connect(endpoint, namespace="samples") as db:
+        pages = db.collection("pages")
+        page = pages.insert({"title": "Home"})
 
-        again = client.get_entity("document", "pages", page, if_none_match=copy.version)
+        # Conditional reads are a method of the client underneath.
+        again = db.client.get_entity("document", "pages", page.key, if_none_match=page.rev)
         print("unchanged:", again is NOT_MODIFIED)
 
-        client.patch("document", "pages", page, {"title": "Start"})
-        again = client.get_entity("document", "pages", page, if_none_match=copy.version)
+        pages.patch(page.key, {"title": "Start"})
+        again = db.client.get_entity("document", "pages", page.key, if_none_match=page.rev)
         print("changed:", again)
-        client.delete("document", "pages", page)
+        pages.delete(page.key)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import os
 import time
 from uuid import uuid4
 
-from themis import Hooks, RequestRetry, RetryPolicy, ThemisClient
+from themis import Hooks, RequestRetry, connect
 
 
 class Retries(Hooks):
@@ -24,13 +24,12 @@ class Retries(Hooks):
 
 
 def main() -> None:
-    endpoints = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080").split(",")
+    endpoints = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
     seconds = int(os.environ.get("SECONDS", "2"))
     retries = Retries()
-    # An election takes a second or two: allow enough retries for that, within each call's deadline.
-    patience = RetryPolicy(retries_max=20, attempt_timeout_s=3.0)
     acknowledged: dict[str, int] = {}
-    with ThemisClient(endpoints, namespace="samples", timeout=20, retry=patience, hooks=[retries]) as client:
+    with connect(endpoints, namespace="samples", hooks=[retries]) as db:
+        ledger = db.collection("ledger")
         for second in range(1, seconds + 1):
             writes, slowest_s, retries.count = 0, 0.0, 0
             ends_at = time.monotonic() + 1
@@ -38,11 +37,11 @@ def main() -> None:
                 uuid, number = str(uuid4()), len(acknowledged)
                 started = time.monotonic()
                 # The SDK gives each write an idempotency key, so a retry after a failover is applied only once.
-                written = client.put("document", "ledger", uuid, {"number": number})
+                written = ledger.put(uuid, {"number": number})
                 slowest_s = max(slowest_s, time.monotonic() - started)
                 assert written.created, f"{uuid} was there before it was written: it was written twice"
                 acknowledged[uuid] = number
-                assert client.get("document", "ledger", uuid) == {"number": number}
+                assert ledger.get(uuid) == {"_key": uuid, "_rev": written.rev, "number": number}
                 writes += 1
                 time.sleep(0.005)
             print(
@@ -50,11 +49,11 @@ def main() -> None:
                 f"{retries.count} retries",
                 flush=True,
             )
-        found = client.batch_get("document", "ledger", list(acknowledged))
+        found = ledger.get_many(list(acknowledged))
         missing = [uuid for uuid, document in zip(acknowledged, found, strict=True) if document is None]
         assert [document and document["number"] for document in found] == list(acknowledged.values()), missing
         print(f"{len(acknowledged)} writes acknowledged, {len(missing)} missing")
-        client.batch_delete("document", "ledger", list(acknowledged)).raise_for_errors()
+        ledger.delete_many(list(acknowledged))
 
 
 if __name__ == "__main__":

@@ -2,14 +2,14 @@
 
 import os
 
-from themis import ThemisClient
+from themis import connect
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient(endpoint, namespace="samples") as client:
-        people = client.collection("people")
-        alice = people.insert({"name": "Alice", "age": 30})
+    with connect(endpoint, namespace="samples") as db:
+        people = db.collection("people")
+        alice = people.insert({"name": "Alice", "age": 30}).key
         print("written:", alice)
 
         print("read:", people.get(alice))

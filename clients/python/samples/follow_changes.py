@@ -4,7 +4,7 @@ import os
 from typing import Any
 from uuid import uuid4
 
-from themis import Change, ThemisClient
+from themis import Change, connect
 
 
 def apply(change: Change, copy: dict[str, Any]) -> None:
@@ -17,8 +17,8 @@ def apply(change: Change, copy: dict[str, Any]) -> None:
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient([endpoint], namespace="samples") as client:
-        accounts = client.collection(f"accounts_{uuid4().hex[:8]}")
+    with connect(endpoint, namespace="samples") as db:
+        accounts = db.collection(f"accounts_{uuid4().hex[:8]}")
         accounts.put("alice", {"balance": 100})
         accounts.put("bob", {"balance": 50})
 
@@ -35,8 +35,8 @@ def main() -> None:
         with accounts.changes(since=saved) as feed:
             for _ in range(2):
                 apply(next(feed), copy)
-        assert copy == {"alice": {"balance": 150}}
-        client.drop_collection(accounts.name)
+        assert copy == {"alice": accounts.get("alice")}
+        db.admin.drop_collection(accounts.name)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,12 @@
 """Count and time the requests a client makes, log its retries, and carry a trace along."""
 
 import os
+import socket
 import threading
 from collections import Counter
 from uuid import uuid4
 
-from themis import Hooks, RequestEnd, RequestRetry, RequestStart, RetryPolicy, ThemisClient, ThemisError
+from themis import Hooks, RequestEnd, RequestRetry, RequestStart, RetryPolicy, ThemisError, connect
 
 
 class RequestMetrics(Hooks):
@@ -38,9 +39,12 @@ class RequestMetrics(Hooks):
 def call_unreachable_node(metrics: RequestMetrics) -> None:
     """Calls that fail are counted like others."""
     patience = RetryPolicy(retries_max=2, backoff_base_s=0.01)
-    with ThemisClient(["http://127.0.0.1:9"], hooks=[metrics], retry=patience) as lonely:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))  # a port on which nothing listens
+        url = f"http://127.0.0.1:{unused.getsockname()[1]}"
+    with connect(url, hooks=[metrics], retry=patience) as lonely:
         try:
-            lonely.version(timeout=5)
+            lonely.admin.version(timeout=5)
         except ThemisError as error:
             print("as expected:", error)
 
@@ -49,15 +53,18 @@ def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
     metrics = RequestMetrics()
     call_unreachable_node(metrics)
-    with ThemisClient([endpoint], namespace="samples", hooks=[metrics]) as client:
+    with connect(endpoint, namespace="samples", hooks=[metrics]) as db:
+        people = db.collection("people")
         uuid = str(uuid4())
-        client.put("document", "people", uuid, {"name": "Alice"})
+        people.put(uuid, {"name": "Alice"})
         for _ in range(10):
-            client.get("document", "people", uuid)
-        client.get("document", "people", str(uuid4()))
-        client.delete("document", "people", uuid)
+            people.get(uuid)
+        people.get(str(uuid4()))
+        people.delete(uuid)
         print(
-            "the node's own metrics:", sum(not line.startswith("#") for line in client.metrics().splitlines()), "lines"
+            "the node's own metrics:",
+            sum(not line.startswith("#") for line in db.client.metrics().splitlines()),
+            "lines",
         )
 
     for name, count in sorted(metrics.calls.items()):

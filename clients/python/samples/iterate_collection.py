@@ -3,27 +3,25 @@
 import os
 from uuid import uuid4
 
-from themis import ThemisClient
+from themis import connect
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient([endpoint], namespace="samples") as client:
-        collection = f"walk_{uuid4().hex[:8]}"
-        client.create_collection(collection, "document", description="For the sample iterate_collection.")
-        client.batch_put("document", collection, {str(uuid4()): {"n": n} for n in range(250)}).raise_for_errors()
+    with connect(endpoint, namespace="samples") as db:
+        numbers = db.collection(f"walk_{uuid4().hex[:8]}")
+        numbers.put_many({"n": n} for n in range(250))
 
-        pages = client.iterate(collection, page_size=100)
-        first = [next(pages) for _ in range(100)]
-        print(f"the first page: {len(first)} entities from {first[0].urn.uuid} to {first[-1].urn.uuid}")
+        first = numbers.find(limit=100)
+        print(f"the first page: {len(first)} documents from {first[0]['_key']} to {first[-1]['_key']}")
 
-        rest = list(client.iterate(collection, page_size=100, cursor=pages.cursor))
+        rest = numbers.find(limit=200, after=first.next_cursor)
         print(f"from the cursor on: {len(rest)}")
-        assert len(first) + len(rest) == client.count_collection(collection).count == 250
+        assert len(first) + len(rest) == numbers.count() == 250
 
-        versions = sum(1 for _ in client.iterate(collection, include="version"))
-        print(f"versions only: {versions}")
-        client.drop_collection(collection)
+        # Without pages, for any number of documents.
+        print("the sum below 10:", sum(each["n"] for each in numbers.iterate({"n": {"$lt": 10}})))
+        db.admin.drop_collection(numbers.name)
 
 
 if __name__ == "__main__":

@@ -2,29 +2,25 @@
 
 import os
 
-from themis import InvalidName, ThemisClient
+from themis import InvalidName, connect
 
 
 def main() -> None:
     endpoint = os.environ.get("THEMIS_ENDPOINT", "http://127.0.0.1:8080")
-    with ThemisClient([endpoint], namespace="samples") as db:
-        db.put("document", "airports", "EWR", {"city": "Newark"})
-        print("by its name:", db.get("document", "airports", "EWR"))
-        print("by its id:", db.get_by_urn("airports/EWR"))
+    with connect(endpoint, namespace="samples") as db:
+        airports = db.collection("airports")
+        airports.put("EWR", {"city": "Newark"})
+        print("by its name:", airports.get("EWR"))
+        print("by its id:", airports.get("airports/EWR"))
 
-        # Whatever the name, every program finds the same uuid, and so the same entity.
-        entity = db.get_entity("document", "airports", "EWR")
-        assert entity is not None
-        print("by its uuid:", db.get("document", "airports", entity.urn.uuid))
-
-        key = db.insert("document", "notes", {"text": "call back"})
-        print("a new note:", key, db.get("document", "notes", key))
+        key = db.collection("notes").insert({"text": "call back"}).key
+        print("a new note:", key, db.collection("notes").get(key))
 
         try:
-            db.get("document", "airports", "EWR/LAX")
+            airports.get("EWR/LAX")
         except InvalidName as error:
             print(error)
-        db.delete("document", "airports", "EWR")
+        airports.delete("EWR")
 
 
 if __name__ == "__main__":

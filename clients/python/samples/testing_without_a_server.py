@@ -2,7 +2,7 @@
 
 from uuid import uuid4
 
-from themis import RetryPolicy, ThemisClient
+from themis import Database, RetryPolicy, connect
 from themis.testing import (
     FailureKind,
     FakeTransport,
@@ -14,24 +14,24 @@ from themis.testing import (
 )
 
 
-def greeting(client: ThemisClient, uuid: str) -> str:
+def greeting(db: Database, uuid: str) -> str:
     """The code to be tested."""
-    person = client.get("document", "people", uuid)
+    person = db.collection("people").get(uuid)
     return "Who are you?" if person is None else f"Hello {person['name']}!"
 
 
 def test_it_greets_by_name() -> None:
     transport = FakeTransport(lambda request: json_response(200, {"name": "Alice"}, etag='"1"'))
-    client = ThemisClient(["http://fake"], transport=transport)
+    db = connect("http://fake", transport=transport)
     uuid = str(uuid4())
-    assert greeting(client, uuid) == "Hello Alice!"
+    assert greeting(db, uuid) == "Hello Alice!"
     assert [request.method for request in transport.requests] == ["GET"]
     assert transport.requests[0].target.endswith(uuid)
 
 
 def test_it_asks_strangers() -> None:
     transport = FakeTransport(lambda request: problem_response(404, "entity_not_found"))
-    assert greeting(ThemisClient(["http://fake"], transport=transport), str(uuid4())) == "Who are you?"
+    assert greeting(connect("http://fake", transport=transport), str(uuid4())) == "Who are you?"
 
 
 def test_it_survives_an_election_and_a_broken_connection() -> None:
@@ -48,8 +48,8 @@ def test_it_survives_an_election_and_a_broken_connection() -> None:
         return found
 
     transport = FakeTransport(answer)
-    client = ThemisClient(["http://fake"], transport=transport, retry=RetryPolicy(backoff_base_s=0.001))
-    assert greeting(client, str(uuid4())) == "Hello Bob!"
+    db = connect("http://fake", transport=transport, retry=RetryPolicy(backoff_base_s=0.001))
+    assert greeting(db, str(uuid4())) == "Hello Bob!"
     assert len(transport.requests) == 3
 
 

@@ -20,6 +20,9 @@ needs_a_server = pytest.mark.skipif(
 )
 
 USE = """
+import pytest
+
+
 def test_the_first(themis_db):
     themis_db.put("document", "users", "alice", {"name": "Alice"})
     assert themis_db.collection("users").count() == 1
@@ -28,6 +31,13 @@ def test_the_first(themis_db):
 def test_the_second(themis_db, themis_node):
     assert themis_db.collection("users").count() == 0
     assert themis_db.endpoints == [themis_node.url]
+
+
+@pytest.mark.asyncio
+@pytest.mark.parametrize("run", [1, 2])
+async def test_the_database(themis_database, themis_async_database, run):
+    await themis_async_database.collection("users").insert({"_key": "alice"})
+    assert themis_database.collection("users").count() == 1
 """
 
 
@@ -54,7 +64,7 @@ def test_one_line_brings_the_fixtures(tmp_path: Path) -> None:
     (tmp_path / "test_mine.py").write_text(USE)
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", str(tmp_path)]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert "2 passed" in done.stdout, done.stdout + done.stderr
+    assert "4 passed" in done.stdout, done.stdout + done.stderr
 
 
 @needs_a_server

@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import * as wire from "./wire.mjs";
 import { DOCUMENT_OPS } from "./documents.mjs";
+import { occupyThreadPool } from "./thread_pool.mjs";
 import { transaction } from "./transactions.mjs";
 import { applyVector } from "./vectors.mjs";
 
@@ -39,6 +40,8 @@ const FEATURES = [
   "detached_queries",
   "jobs",
   "scripts",
+  "concurrency",
+  "upgrade_hints",
   "many_shards",
   "change_images",
   "search",
@@ -55,6 +58,7 @@ const FEATURES = [
 /** The adapter does not understand a command or one of its members. */
 class UnsupportedCommand extends Error {}
 
+const poolReleases = new Map();
 const clients = new Map(); // name -> {client, events}
 const iterators = new Map(); // name -> {iterator, shape}
 const running = new Map(); // command id -> AbortController
@@ -427,6 +431,8 @@ async function execute(id, command) {
     case "vector":
       return applyVector(themis, command);
     case "createClient":
+      if (command.options.busy_thread_pool) poolReleases.set(command.client, occupyThreadPool());
+      delete command.options.busy_thread_pool;
       createClient(command);
       return {};
     case "call":
@@ -458,6 +464,8 @@ async function execute(id, command) {
     case "closeClient":
       // Keep the entry: some cases call a closed client.
       await clients.get(command.client).client.close();
+      await poolReleases.get(command.client)?.();
+      poolReleases.delete(command.client);
       return {};
     default:
       throw new UnsupportedCommand(`the command ${command.do}`);

@@ -42,9 +42,12 @@ _FEATURES = (
     "jobs",
     "scripts",
     "many_shards",
+    "concurrency",
+    "upgrade_hints",
     "change_images",
     "documents",
 )
+_EXECUTOR_THREADS_MAX = 32
 
 
 class Adapter:
@@ -54,6 +57,7 @@ class Adapter:
         self._clients: dict[str, tuple[str, Any, Recorder | None]] = {}
         self._iterators: dict[str, tuple[str, Any]] = {}
         self._running: dict[int, asyncio.Task[Any]] = {}
+        self._pool_releases: dict[str, threading.Event] = {}
         self._write_lock = threading.Lock()
         self._loop = asyncio.new_event_loop()
         threading.Thread(target=self._loop.run_forever, daemon=True).start()
@@ -113,6 +117,8 @@ class Adapter:
                 recorder = self._clients[command["client"]][2]
                 self._succeed(ident, {"events": recorder.take() if recorder is not None else []})
             case "closeClient":
+                if release := self._pool_releases.pop(command["client"], None):
+                    release.set()
                 # Keep the entry: some cases call a closed client.
                 mode, client, _ = self._clients[command["client"]]
                 self._start(ident, mode, client.close if mode == "sync" else client.aclose, [], {}, lambda _: {})
@@ -125,6 +131,10 @@ class Adapter:
         hooks: list[Hooks] = [recorder] if recorder is not None else []
         if options.get("failing_hooks"):
             hooks.append(FailingHooks())
+        if options.pop("busy_thread_pool", False):
+            release = self._pool_releases[command["client"]] = threading.Event()
+            for _ in range(_EXECUTOR_THREADS_MAX):
+                self._loop.call_soon_threadsafe(self._loop.run_in_executor, None, release.wait)
         kind = {"sync": ThemisClient, "async": AsyncThemisClient}[mode]
         self._clients[command["client"]] = (mode, kind(**client_options(options, mode, hooks)), recorder)
         self._succeed(ident, {})

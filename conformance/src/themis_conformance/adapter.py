@@ -53,6 +53,8 @@ FEATURES: Final = (
     "jobs",
     "scripts",
     "many_shards",
+    "concurrency",
+    "upgrade_hints",
     "change_images",
 )
 MODES: Final = ("sync", "async")

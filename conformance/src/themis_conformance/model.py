@@ -97,6 +97,8 @@ class Step:
         ref: The name of a started call.
         repeat: The number of calls.
         parallel: Whether repeated calls run concurrently.
+        may_fail: An error kind that started calls may end with instead.
+        acknowledged: Repeat the call only for the copies of this started call that have succeeded.
         wire: The assertions of `wire` and `until`.
         within_ms: The timeout of `until`.
         call: The call that `until` polls.
@@ -114,6 +116,8 @@ class Step:
     ref: str = ""
     repeat: int | str = 1
     parallel: bool = False
+    may_fail: str | None = None
+    acknowledged: str | None = None
     wire: WireCheck | None = None
     within_ms: int = 2000
     call: Step | None = None

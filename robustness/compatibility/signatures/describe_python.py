@@ -45,8 +45,8 @@ def _is_public(base: type) -> bool:
 def _function(function: Any) -> Symbol:
     results = [inspect.signature(form).return_annotation for form in get_overloads(function) or [function]]
     prefix = "awaits" if inspect.iscoroutinefunction(function) else "returns"
-    # `DocumentT` defaults to a dict, and one of our classes means the same without that argument.
-    texts = [re.sub(r"\[DocumentT\]|\[dict\[str, Any\]\]", "", str(each)) for each in results]
+    # `DocumentT` defaults to a dict and `RowT` to Any, and one of our classes means the same without that argument.
+    texts = [re.sub(r"\[DocumentT\]|\[dict\[str, Any\]\]", "", str(each)).replace("RowT", "Any") for each in results]
     returned: Symbol = {f"{prefix} {text.replace('DocumentT', 'dict[str, Any]')}": {} for text in texts}
     return {"members": _parameters(function) | returned}
 

@@ -12,7 +12,7 @@ from contextlib import suppress
 
 import uvloop
 
-from themis_server.cli import systemd
+from themis_server.cli import announcement, systemd
 from themis_server.cli.output import print_text
 from themis_server.config import Config, warnings
 from themis_server.node import Node
@@ -69,6 +69,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     gc.collect()
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)
+    announcement.publish(config.node.data_path, node.endpoint)
     systemd.notify("READY=1")
     ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed)]
     watchdog = asyncio.ensure_future(systemd.run_watchdog())
@@ -76,6 +77,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     for end in ends:
         end.cancel()
     systemd.notify("STOPPING=1")
+    announcement.withdraw(config.node.data_path)
     await node.stop()
     watchdog.cancel()
     return node.removed.is_set()

@@ -36,7 +36,8 @@ def _blocks(language: str) -> list[tuple[str, str]]:
     for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
         name = path.relative_to(ROOT).as_posix()
         texts = [text for kind, text in _BLOCK.findall(path.read_text(encoding="utf-8")) if kind == language]
-        if texts and not name.startswith("docs/reference/") and _SKIPPED.get(name) != language:
+        runnable = name == "docs/reference/themis-client.md" or not name.startswith("docs/reference/")
+        if texts and runnable and _SKIPPED.get(name) != language:
             found.append((name, "\n".join(texts)))
     return found
 

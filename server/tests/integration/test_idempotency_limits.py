@@ -7,7 +7,9 @@ import httpx
 import pytest
 
 from server.tests.process import Fleet
-from themis import ThemisClient, ThemisError
+from themis import ThemisClient, ThemisError, connect
+from themis.transport import FailureKind, TransportFailure
+from themis.transport.sockets import SocketTransport
 
 LIMIT = 4
 WRITES = {
@@ -58,6 +60,27 @@ def test_a_full_namespace_replays_its_keys_and_refuses_only_new_ones(endpoint, k
         with pytest.raises(ThemisError, match=r"idempotency\.records_max"):
             write(db, str(uuid4()))
         assert revisions() == before
+
+
+class LossyTransport(SocketTransport):
+    """Loses the response to every other query."""
+
+    queries = 0
+
+    def send(self, request, timeout):
+        response = super().send(request, timeout)
+        if request.target == "/query/aql":
+            self.queries += 1
+            if self.queries % 2:
+                raise TransportFailure(FailureKind.LOST, "the response was lost", sent=True)
+        return response
+
+
+def test_connect_retries_a_query_under_a_key_that_is_never_refused(endpoint):
+    with connect(f"{endpoint}/generated", transport=LossyTransport()) as db:
+        db.collection("rows").put("a", {"n": 0})
+        for count in range(1, 2 * LIMIT):
+            assert db.query("FOR r IN rows UPDATE r WITH {n: r.n + 1} IN rows RETURN NEW.n") == [count]
 
 
 @pytest.mark.parametrize("agent", ["themis-python/0.5.0", "themis-java/0.1.0 shop", "Mozilla/5.0"])

@@ -13,7 +13,7 @@ const Profile = z.strictObject({
   phone: z.string().nullish(),
 });
 const ProfileChanges = Profile.partial().refine((changes) => Object.keys(changes).length > 0, "nothing to change");
-const User = Profile.extend({ id: z.int(), created: z.coerce.date(), logins: z.int(), credits: z.int() });
+const User = Profile.extend({ id: z.int(), created: z.date(), logins: z.int(), credits: z.int() });
 const Search = z.object({
   minAge: z.coerce.number().default(0),
   limit: z.coerce.number().int().min(1).max(100).default(20),
@@ -25,29 +25,26 @@ const INITIAL_CREDITS = 100;
 const USER_PATH = "/users/:id{[0-9]{1,15}}";
 
 const valid = (target, schema) => validator(target, (value) => schema.parse(value));
-// Drops the system attributes that find and update add.
-const toResponse = z.object(User.shape).parse;
 
 /** Creates the collection and its indexes if necessary, and returns the application. */
 export async function createApp(db) {
-  const users = db.collection("users", { type: User });
-  await users.create("document", { existOk: true });
-  await users.createIndex(["email"], { unique: true });
-  await users.createIndex(["id"]);
+  const users = db.collection("users", User);
+  await users.createIndex("email", { unique: true });
+  await users.createIndex("id");
 
   const app = new Hono();
 
   app.post("/users", valid("json", Profile), async (c) => {
     const id = await db.nextValue("users");
     const user = { ...c.req.valid("json"), id, created: new Date(), logins: 0, credits: INITIAL_CREDITS };
-    await users.put(id, user);
-    return c.json(user, 201);
+    const { key, rev } = await users.put(id, user);
+    return c.json({ _key: key, _rev: rev, ...user }, 201);
   });
 
   app.get("/users", valid("query", Search), async (c) => {
     const { minAge, limit, after } = c.req.valid("query");
     const page = await users.find({ age: { $gte: minAge } }, { sort: "-id", limit, after });
-    return c.json({ users: page.map((user) => toResponse(user)), next: page.nextCursor });
+    return c.json({ users: page, next: page.nextCursor });
   });
 
   app.get(USER_PATH, async (c) => {
@@ -56,7 +53,7 @@ export async function createApp(db) {
   });
 
   app.patch(USER_PATH, valid("json", ProfileChanges), async (c) => {
-    return c.json(toResponse(await users.update(c.req.param("id"), { set: c.req.valid("json") })));
+    return c.json(await users.update(c.req.param("id"), { set: c.req.valid("json") }));
   });
 
   app.post(`${USER_PATH}/logins`, async (c) => {
@@ -65,14 +62,14 @@ export async function createApp(db) {
   });
 
   app.delete(USER_PATH, async (c) => {
-    return (await users.delete(c.req.param("id"))) === null ? c.notFound() : c.body(null, 204);
+    return (await users.delete(c.req.param("id"))) ? c.body(null, 204) : c.notFound();
   });
 
   app.post("/transfers", valid("json", Transfer), async (c) => {
     const { from, to, amount } = c.req.valid("json");
     // Any error rolls both updates back.
-    await db.runTransaction(async (tx) => {
-      const accounts = tx.collection("users", { type: User });
+    await db.transaction(async (tx) => {
+      const accounts = tx.collection(users);
       const sender = await accounts.update(from, { inc: { credits: -amount } });
       if (sender.credits < 0) throw new HTTPException(409, { message: "insufficient credits" });
       await accounts.update(to, { inc: { credits: amount } });

@@ -5,10 +5,10 @@
 //   curl 127.0.0.1:3000/users --json '{"name": "Ida", "email": "ida@example.com", "age": 30}'
 
 import { serve } from "@hono/node-server";
-import { ThemisClient } from "themis-js";
+import { connect } from "themis-js";
 import { createApp } from "./app.mjs";
 
-const db = new ThemisClient({ namespace: process.env.NAMESPACE ?? "directory", datetimes: "milliseconds" });
+const db = connect({ namespace: process.env.NAMESPACE ?? "directory" });
 const app = await createApp(db);
 const server = serve(
   { fetch: app.fetch, hostname: "127.0.0.1", port: Number(process.env.PORT ?? 3000) },

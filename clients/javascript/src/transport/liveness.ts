@@ -3,7 +3,7 @@
 import { TIMEOUT_MS_MAX } from "../validation.js";
 import { onAbort, TIMED_OUT, withTimeout } from "../wait.js";
 import {
-  type SendOptions,
+  type Endpoint,
   type Transport,
   TransportFailure,
   TransportRequest,
@@ -12,41 +12,70 @@ import {
 
 const PROBES_PER_TIMEOUT = 6;
 
-/** Sends a request, and waits until the response arrives or the node has been silent for the timeout. */
-export async function sendWatched(
-  transport: Transport,
-  request: TransportRequest,
-  { timeoutMs, signal }: SendOptions,
-): Promise<TransportResponse> {
-  signal?.throwIfAborted();
-  const ended = new AbortController();
-  const stopListening =
-    signal &&
-    onAbort(signal, () => {
-      ended.abort(signal.reason);
-    });
-  const intervalMs = timeoutMs / PROBES_PER_TIMEOUT;
-  const probe = new TransportRequest("GET", request.endpoint, "/health/live", {}, "");
-  // Marked as a feed poll, because the waiting requests may hold all other connections.
-  const probeOptions = { timeoutMs: intervalMs, signal: ended.signal, changeFeed: true };
-  let silentIntervals = 0;
-  try {
-    const response = transport.send(request, { timeoutMs: TIMEOUT_MS_MAX, signal: ended.signal });
-    for (;;) {
-      const outcome = await withTimeout(Promise.resolve(response), intervalMs, signal);
-      if (outcome !== TIMED_OUT) {
-        return outcome;
+/** The timeout of a request whose node has responded to no probe. */
+export class SilentNodeFailure extends TransportFailure {}
+
+/** Sends requests whose node is probed. The requests that wait for one node share their probes. */
+export class LivenessMonitor {
+  readonly #transport: Transport;
+  readonly #probes = new Map<string, Promise<unknown>>();
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  /** Waits until the response arrives, the node has been silent for `silenceMs`, or the timeout, if any, expires. */
+  async send(
+    request: TransportRequest,
+    silenceMs: number,
+    timeoutMs: number | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<TransportResponse> {
+    signal?.throwIfAborted();
+    const ended = new AbortController();
+    const stopListening =
+      signal &&
+      onAbort(signal, () => {
+        ended.abort(signal.reason);
+      });
+    const intervalMs = silenceMs / PROBES_PER_TIMEOUT;
+    let silentIntervals = 0;
+    try {
+      const response = this.#transport.send(request, { timeoutMs: timeoutMs ?? TIMEOUT_MS_MAX, signal: ended.signal });
+      for (;;) {
+        const outcome = await withTimeout(Promise.resolve(response), intervalMs, signal);
+        if (outcome !== TIMED_OUT) {
+          return outcome;
+        }
+        if (++silentIntervals >= PROBES_PER_TIMEOUT) {
+          ended.abort();
+          throw new SilentNodeFailure("timeout", "the node stopped responding", { sent: true });
+        }
+        this.#probe(request.endpoint, intervalMs).then(
+          () => (silentIntervals = 0),
+          (error: unknown) => {
+            // A closed client cannot probe, but lets a request finish within its timeout.
+            if (!TransportFailure.is(error) && timeoutMs !== undefined) {
+              silentIntervals = 0;
+            }
+          },
+        );
       }
-      if (++silentIntervals >= PROBES_PER_TIMEOUT) {
-        throw new TransportFailure("timeout", "the node stopped responding", { sent: true });
-      }
-      transport.send(probe, probeOptions).then(
-        () => (silentIntervals = 0),
-        () => undefined, // the interval counts as silent
-      );
+    } finally {
+      stopListening?.();
     }
-  } finally {
-    stopListening?.();
-    ended.abort();
+  }
+
+  #probe(endpoint: Endpoint, timeoutMs: number): Promise<unknown> {
+    let probe = this.#probes.get(endpoint.url);
+    if (probe === undefined) {
+      const request = new TransportRequest("GET", endpoint, "/health/live", {}, "");
+      // Marked as a feed poll, because the waiting requests may hold all other connections.
+      probe = this.#transport
+        .send(request, { timeoutMs, changeFeed: true })
+        .finally(() => this.#probes.delete(endpoint.url));
+      this.#probes.set(endpoint.url, probe);
+    }
+    return probe;
   }
 }

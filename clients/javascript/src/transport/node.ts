@@ -198,8 +198,10 @@ class Exchange {
 
   #onConnected(): void {
     this.#connected = true;
-    if (this.#batch !== undefined && !this.#settled) {
-      this.#client?.end(this.#batch.seal());
+    const batch = this.#batch;
+    if (batch !== undefined) {
+      // In Deno, ending a request within its "socket" event leaves the socket corked for the next request.
+      void Promise.resolve().then(() => this.#settled || this.#client?.end(batch.seal()));
     }
   }
 

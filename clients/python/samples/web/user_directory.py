@@ -16,13 +16,14 @@ from fastapi.responses import JSONResponse
 from pydantic import BaseModel, Field
 
 from themis import (
-    AsyncCollectionHandle,
-    AsyncThemisClient,
-    AsyncTransaction,
+    AsyncDatabase,
+    AsyncDatabaseTransaction,
+    AsyncDocumentCollection,
     BadRequest,
     EntityNotFound,
     InvalidUrn,
     UniqueViolation,
+    connect_async,
 )
 
 Age = Annotated[int, Field(ge=0, le=150)]
@@ -72,31 +73,30 @@ class Transfer(BaseModel):
 
 @asynccontextmanager
 async def lifespan(app: FastAPI) -> AsyncIterator[None]:
-    """Open one client for the whole process, and create what is missing."""
-    async with AsyncThemisClient(namespace="directory", datetimes="milliseconds") as db:
-        users = db.collection("users")
-        await users.create("document", exist_ok=True)
-        await users.create_index(["email"], unique=True)
-        await users.create_index(["number"])
+    """Connect once for the whole process, and create what is missing."""
+    async with connect_async(namespace="directory") as db:
+        users = db.collection("users", User)
+        await users.create_index("email", unique=True)
+        await users.create_index("number")
         app.state.db = db
         yield
 
 
-async def get_database(request: Request) -> AsyncThemisClient:
-    """Provide the client."""
-    db: AsyncThemisClient = request.app.state.db
+async def get_database(request: Request) -> AsyncDatabase:
+    """Provide the database."""
+    db: AsyncDatabase = request.app.state.db
     return db
 
 
-Database = Annotated[AsyncThemisClient, Depends(get_database)]
+Database = Annotated[AsyncDatabase, Depends(get_database)]
 
 
-async def get_users(db: Database) -> AsyncCollectionHandle[User]:
+async def get_users(db: Database) -> AsyncDocumentCollection[User]:
     """Provide the typed handle."""
-    return db.collection("users", type=User)
+    return db.collection("users", User)
 
 
-Users = Annotated[AsyncCollectionHandle[User], Depends(get_users)]
+Users = Annotated[AsyncDocumentCollection[User], Depends(get_users)]
 app = FastAPI(title="User directory", lifespan=lifespan)
 
 
@@ -123,8 +123,8 @@ async def bad_request(_request: Request, error: BadRequest) -> JSONResponse:
 async def create_user(body: NewUser, db: Database, users: Users) -> User:
     """Register a user under the next number."""
     number = await db.next_value("user_number")
-    user = User(**body.model_dump(), number=number, created=datetime.now(UTC).replace(microsecond=0))
-    await users.put(number, user, if_none_match="*")
+    user = User(**body.model_dump(), number=number, created=datetime.now(UTC))
+    await users.put(number, user)
     return user
 
 
@@ -161,7 +161,7 @@ async def count_login(number: int, users: Users) -> User:
 @app.delete("/users/{number}", status_code=204)
 async def delete_user(number: int, users: Users) -> None:
     """Delete a user."""
-    if await users.delete(number) is None:
+    if not await users.delete(number):
         raise HTTPException(404, "No such user")
 
 
@@ -169,11 +169,11 @@ async def delete_user(number: int, users: Users) -> None:
 async def transfer_credits(body: Transfer, db: Database) -> None:
     """Move credits. Any exception discards both updates."""
 
-    async def transfer(tx: AsyncTransaction) -> None:
-        users = tx.collection("users", type=User)
+    async def transfer(tx: AsyncDatabaseTransaction) -> None:
+        users = tx.collection("users", User)
         sender = await users.update(body.sender, inc={"credits": -body.amount})
         if sender.credits < 0:
             raise HTTPException(409, "Not enough credits")
         await users.update(body.recipient, inc={"credits": body.amount})
 
-    await db.run_transaction(transfer)
+    await db.transaction(transfer)

@@ -1,13 +1,14 @@
 """themis: the Python SDK of ThemisDB.
 
-    from themis import ThemisClient
+    import themis
 
-    with ThemisClient(["http://127.0.0.1:8080"]) as client:
-        client.put("document", "users", uuid, {"name": "Alice"})
-        client.get("document", "users", uuid)
+    with themis.connect("http://127.0.0.1:8080/shop") as db:
+        users = db.collection("users")
+        users.put("alice", {"name": "Alice"})
+        users.get("alice")
 
-`ThemisClient` is for threads and `AsyncThemisClient` for asyncio; they have the same methods. `__all__` lists the rest
-of the public API.
+`connect` is for threads and `connect_async` for asyncio. `ThemisClient` and `AsyncThemisClient` are the clients
+underneath. `__all__` lists the rest of the public API.
 
 Names are imported lazily (PEP 562), so importing only `themis.urn` does not load the client.
 """
@@ -18,6 +19,14 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from themis._generated.admin import Admin as Admin
+    from themis._generated.admin import AsyncAdmin as AsyncAdmin
+    from themis._generated.async_database import AsyncDatabase as AsyncDatabase
+    from themis._generated.async_database_transaction import AsyncDatabaseTransaction as AsyncDatabaseTransaction
+    from themis._generated.async_database_transaction import (
+        AsyncTransactionDocumentCollection as AsyncTransactionDocumentCollection,
+    )
+    from themis._generated.async_document_collection import AsyncDocumentCollection as AsyncDocumentCollection
     from themis._generated.errors import ErrorCode as ErrorCode
     from themis._generated.models import AdminMetrics as AdminMetrics
     from themis._generated.models import AdminTopology as AdminTopology
@@ -55,6 +64,8 @@ if TYPE_CHECKING:
     from themis.batch_result import BatchGetResult as BatchGetResult
     from themis.batch_result import BatchResult as BatchResult
     from themis.batch_result import PutManyResult as PutManyResult
+    from themis.call_options import PendingWrite as PendingWrite
+    from themis.call_options import WriteReceipt as WriteReceipt
     from themis.changes import AsyncChangeFeed as AsyncChangeFeed
     from themis.changes import Change as Change
     from themis.changes import ChangeFeed as ChangeFeed
@@ -62,6 +73,13 @@ if TYPE_CHECKING:
     from themis.cluster import NodeHealth as NodeHealth
     from themis.collection import AsyncCollectionHandle as AsyncCollectionHandle
     from themis.collection import CollectionHandle as CollectionHandle
+    from themis.connection import ConnectOptions as ConnectOptions
+    from themis.connection import connect as connect
+    from themis.connection import connect_async as connect_async
+    from themis.database import Database as Database
+    from themis.database_transaction import DatabaseTransaction as DatabaseTransaction
+    from themis.database_transaction import TransactionDocumentCollection as TransactionDocumentCollection
+    from themis.document_collection import DocumentCollection as DocumentCollection
     from themis.document_queries import UpdateOperators as UpdateOperators
     from themis.entities import NOT_MODIFIED as NOT_MODIFIED
     from themis.entities import Entity as Entity
@@ -137,17 +155,23 @@ if TYPE_CHECKING:
 
 __all__ = [
     "NOT_MODIFIED",
+    "Admin",
     "AdminMetrics",
     "AdminTopology",
     "AlreadyExists",
     "ApiError",
+    "AsyncAdmin",
     "AsyncChangeFeed",
     "AsyncCollectionHandle",
+    "AsyncDatabase",
+    "AsyncDatabaseTransaction",
+    "AsyncDocumentCollection",
     "AsyncEntityIterator",
     "AsyncRowStream",
     "AsyncThemisClient",
     "AsyncTransaction",
     "AsyncTransactionCollection",
+    "AsyncTransactionDocumentCollection",
     "BadRequest",
     "BatchError",
     "BatchFailure",
@@ -168,8 +192,12 @@ __all__ = [
     "CollectionNotFound",
     "ConfigurationError",
     "Conflict",
+    "ConnectOptions",
+    "Database",
+    "DatabaseTransaction",
     "DatetimeOrderWarning",
     "DiskFull",
+    "DocumentCollection",
     "DuplicateKey",
     "EdgeDefinition",
     "EncodingError",
@@ -202,6 +230,7 @@ __all__ = [
     "NotFound",
     "OutcomeUnknown",
     "Page",
+    "PendingWrite",
     "Plan",
     "PositionExpired",
     "PreconditionFailed",
@@ -238,6 +267,7 @@ __all__ = [
     "Transaction",
     "TransactionCollection",
     "TransactionConflict",
+    "TransactionDocumentCollection",
     "TransactionEnded",
     "TransportError",
     "Unauthorized",
@@ -248,8 +278,11 @@ __all__ = [
     "Urn",
     "ValueFormats",
     "VersionInfo",
+    "WriteReceipt",
     "WriteResult",
     "WrongShard",
+    "connect",
+    "connect_async",
     "key_hash",
     "read_as",
 ]
@@ -257,6 +290,10 @@ __all__ = [
 __version__ = "0.7.0"
 
 _MODULES = {
+    "_generated.admin": ["Admin", "AsyncAdmin"],
+    "_generated.async_database": ["AsyncDatabase"],
+    "_generated.async_database_transaction": ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"],
+    "_generated.async_document_collection": ["AsyncDocumentCollection"],
     "_generated.errors": ["ErrorCode"],
     "_generated.models": [
         "AdminMetrics", "AdminTopology", "ClusterNode", "ClusterNodeDetail", "ClusterNodeList", "ClusterShard",
@@ -272,6 +309,11 @@ _MODULES = {
     "client": ["ThemisClient"],
     "cluster": ["NodeHealth"],
     "collection": ["AsyncCollectionHandle", "CollectionHandle"],
+    "call_options": ["PendingWrite", "WriteReceipt"],
+    "connection": ["ConnectOptions", "connect", "connect_async"],
+    "database": ["Database"],
+    "database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],
+    "document_collection": ["DocumentCollection"],
     "document_queries": ["UpdateOperators"],
     "entities": ["NOT_MODIFIED", "Entity", "WriteResult"],
     "errors": [

@@ -26,6 +26,7 @@ from themis.options import (
     environment_token,
     parse_endpoints,
 )
+from themis.range_filters import check_ranges
 from themis.retry import RetryBudget, RetryPolicy
 from themis.urn import Urn
 
@@ -82,6 +83,7 @@ def build_core(
             has_default_timeout=isinstance(timeout, DefaultTimeout),
             retry=retry if retry is not None else RetryPolicy(retries_max=max_retries),
             budget=retry_budget if retry_budget is not None else RetryBudget(),
+            has_default_budget=retry_budget is None,
             hooks=tuple(hooks),
             token=environment_token() if token is None and login is None else token,
             idempotency_keys=idempotency_keys,
@@ -142,6 +144,7 @@ def encode_values(core: Core, values: Mapping[str, Any], what: str) -> Any:
 
 def encode_filter(core: Core, filter: Mapping[str, Any], what: str) -> Any:
     """Like `encode_values`, for a filter, which may have compiled patterns."""
+    check_ranges(core.options.formats, filter)
     return encode_values(core, with_patterns(filter), what)
 
 

@@ -14,7 +14,7 @@ from themis.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sl
 from themis.hooks import logger
 from themis.options import check_token
 from themis.refresh import load_topology
-from themis.transport.liveness import asend_watched
+from themis.transport.liveness import ProbeHistory, asend_watched
 from themis.transport.message import AsyncTransport
 
 __all__ = ["AsyncDriver"]
@@ -47,6 +47,7 @@ class AsyncDriver:
         self._timer: asyncio.TimerHandle | None = None
         self._refreshed_at = -_REFRESH_PAUSE_S
         self._closed = False
+        self._probes: dict[str, ProbeHistory] = {}
         core.refresh_wanted = self._refresh_soon
 
     async def run(self, flow: Flow[_T], *, is_subflow: bool = False) -> _T:
@@ -64,7 +65,7 @@ class AsyncDriver:
                 result: Any = None
                 try:
                     # Fast path: Send is the only effect of most calls, so skip the extra coroutine.
-                    if isinstance(effect, Send) and not self._closed and not effect.request.outlasts_timeout:
+                    if isinstance(effect, Send) and not self._closed and not effect.request.is_watched:
                         result = await self._transport.asend(effect.request, effect.timeout_s)
                     else:
                         result = await self._execute(effect)
@@ -118,7 +119,8 @@ class AsyncDriver:
             return await self._fetch_token(effect.stale, effect.timeout_s)
         if isinstance(effect, Gather):
             return await self._gather(effect)
-        return await asend_watched(self._transport, effect.request, effect.timeout_s)
+        history = self._probes.setdefault(effect.request.endpoint.url, ProbeHistory())
+        return await asend_watched(self._transport, effect.request, effect.timeout_s, history)
 
     def _check_loop(self) -> None:
         """Drop the tasks and timers of a previous event loop."""

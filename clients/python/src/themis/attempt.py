@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from themis.colocation import PLACEMENT_HEADER
+from themis.retry_limiter import RetryLimiter
 from themis.session import HEADER
 from themis.transport.message import Endpoint, Response
 
@@ -28,22 +29,22 @@ class CallState:
         "deadline",
         "endpoint",
         "key_hash",
+        "limiter",
         "outcome_unknown",
         "redirects",
         "request_id",
-        "retries",
         "status",
         "tried",
     )
 
-    def __init__(self, deadline: float, request_id: str, any_replica: bool) -> None:
+    def __init__(self, deadline: float, request_id: str, any_replica: bool, limiter: RetryLimiter) -> None:
         self.deadline = deadline
         self.request_id = request_id
         self.any_replica = any_replica
         self.key_hash: int | None = None
         self.tried: set[Endpoint] = set()
         self.attempts = 0
-        self.retries = 0
+        self.limiter = limiter
         self.redirects = 0
         self.status: int | None = None
         self.endpoint: Endpoint | None = None

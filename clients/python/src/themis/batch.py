@@ -53,6 +53,7 @@ from themis.json_codec import Document, json_decoder
 from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
+from themis.retry_limiter import RetryLimiter
 from themis.transport.message import Endpoint
 from themis.urn import parse_prefix
 
@@ -83,7 +84,8 @@ class _Job(msgspec.Struct, frozen=True):
     """The state shared by all requests of one batch.
 
     `independent`: no URN occurs twice, or order is irrelevant, so requests may run concurrently and items may be
-    retried. `to_leader`: replicas could not serve the remaining items.
+    retried. `to_leader`: replicas could not serve the remaining items. `resolves_unknown`: an item with an unknown
+    outcome has its request resent.
     """
 
     operation: Operation
@@ -96,6 +98,7 @@ class _Job(msgspec.Struct, frozen=True):
     independent: bool = False
     to_leader: bool = False
     has_callers_key: bool = False
+    resolves_unknown: bool = False
     ordered: bool = True
 
 
@@ -257,12 +260,13 @@ def _run(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> F
 
 
 def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: OutcomeTracker) -> Flow[None]:
-    policy = core.options.retry
-    retries = round_number = 0
+    limiter = RetryLimiter(core, job.operation)
+    job = msgspec.structs.replace(job, resolves_unknown=limiter.has_unlimited_failover)
+    round_number = 0
     wait_s = 0.0
     pending = [item for request in requests for item in request.items]
     while True:
-        attempted = pending
+        attempted, began = pending, core.clock() + wait_s
         try:
             if wait_s:
                 yield Sleep(wait_s)
@@ -292,12 +296,12 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: Outcom
             # The response was full. Request the rest immediately; this does not count as a retry.
             wait_s = 0.0
             continue
-        retries += 1
-        wait_s = policy.wait_s(retries, tracker.retry_after_s(pending), core.uniform)
-        late = core.clock() + wait_s >= job.deadline
-        if retries > policy.retries_max or late or not core.options.budget.spend():
+        codes = {tracker.code(item) for item in pending}
+        allowed_s = limiter.next_wait_s(codes, tracker.retry_after_s(pending), began, job.deadline)
+        if allowed_s is None:
             return
-        if any(tracker.code(item) in _MOVED_CODES for item in pending):
+        wait_s = allowed_s
+        if codes & _MOVED_CODES:
             core.refresh_wanted()
 
 
@@ -346,7 +350,8 @@ def _is_transient(outcome: Outcome | None) -> bool:
 def _keeps_key(job: _Job, result: _RequestResult) -> bool:
     """Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written."""
     was_repeated = result.request.is_resent or (result.reply is not None and result.reply.attempts > 1)
-    return job.has_callers_key or (job.repeatable and was_repeated)
+    is_in_doubt = job.resolves_unknown and any(one.error and code_of(one) == _UNKNOWN for one in result.outcomes)
+    return job.has_callers_key or (job.repeatable and (was_repeated or is_in_doubt))
 
 
 def _collections(items: list[Item]) -> set[str]:

@@ -17,6 +17,7 @@ from themis.arguments import namespace_of
 from themis.calls import Value, call_operation, timeout_of
 from themis.cancellation import CancellationToken, WaitCanceled
 from themis.core import Core
+from themis.document_codec import DocumentCodec
 from themis.document_type import DocumentT
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
 from themis.field_aliases import stored_request
@@ -25,6 +26,7 @@ from themis.flow import Flow, Sleep
 from themis.hooks import logger
 from themis.json_codec import encode_document
 from themis.options import check_name
+from themis.range_filters import check_ranges
 from themis.typed_decoding import convert_document
 from themis.urn import Urn
 
@@ -72,20 +74,22 @@ class ChangeReader:
         core: Core,
         collection: str | Sequence[str],
         *,
-        since: str,
-        types: Sequence[ChangeType] | None,
-        key_prefix: str | None,
-        filter: Mapping[str, Any] | None,
-        follow: bool,
-        namespace: str | None,
-        timeout: float | None,
+        since: str = "now",
+        types: Sequence[ChangeType] | None = None,
+        key_prefix: str | None = None,
+        filter: Mapping[str, Any] | None = None,
+        follow: bool = True,
+        namespace: str | None = None,
+        timeout: float | None = None,
         type: type[Any] | None = None,
+        codec: DocumentCodec | None = None,
     ) -> None:
         if not isinstance(cast("object", since), str) or not since:
             raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
-        filter = stored_request(type, {"filter": filter})["filter"]
+        filter = stored_request(type, {"filter": filter})["filter"] if codec is None else codec.fields.filter(filter)
+        check_ranges(core.options.formats, filter)
         condition = (
             None
             if filter is None
@@ -96,6 +100,8 @@ class ChangeReader:
             raise ConfigurationError(f"collection must be a name or a list of names, not {collection!r}")
         if not (names := [check_name(name, "collection") for name in given]):
             raise ConfigurationError("a change feed needs at least one collection")
+        core = core if codec is None else codec.reading(core)
+        self._codec = codec
         self._core = core if type is None else core.with_raw_numbers()
         self._type = type
         self._path = {"namespace": namespace_of(core, namespace), "collection": names[0]}
@@ -120,9 +126,9 @@ class ChangeReader:
         self.position = self._taken
         if not self._buffer:
             return None
-        record, collection = self._buffer[0], self._path["collection"]
-        document = convert_document(record.document, self._type, collection, record.key, record.version)
-        before = convert_document(record.before, self._type, collection, record.key)
+        record = self._buffer[0]
+        document = self._decode(record.document, record.key, record.version)
+        before = self._decode(record.before, record.key, None)
         self._buffer.popleft()  # only after decoding, so that an error skips no change
         # With many shards, a position may be a suffix to the previous one.
         position = self._taken + record.position if record.position.startswith(".") else record.position
@@ -140,6 +146,11 @@ class ChangeReader:
             record.transaction_size,
             record.ends_transaction,
         )
+
+    def _decode(self, document: dict[str, Any] | None, key: str, version: int | None) -> Any:
+        if self._codec is not None:
+            return self._codec.decode_entity(document, key, version)
+        return convert_document(document, self._type, self._path["collection"], key, version)
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""

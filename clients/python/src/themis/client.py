@@ -24,7 +24,7 @@ from themis.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis.points_methods import PointsMethods
 from themis.queries import CursorReader, merge_params
 from themis.query_methods import QueryMethods
-from themis.retry import RetryBudget, RetryPolicy
+from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
 from themis.row_stream import RowStream
 from themis.sync_driver import SyncDriver
 from themis.transaction import TransactionStarter
@@ -63,7 +63,7 @@ class ThemisClient(
         namespace: The default namespace of collections.
         timeout: Seconds per call, including retries and waits. Unless it is given, a statement that writes many
             documents may take a day, as long as its node responds to probes.
-        max_retries: Retries per call after the first attempt.
+        max_retries: Retries per call after the first attempt. Failover counts only if you set this.
         token: A bearer token, or a callback that returns one (called once more after a 401). Without it and without
             `user`, THEMIS_TOKEN.
         user: Instead of a token, the user to log in as. The client renews its session, and `close` ends it.
@@ -74,7 +74,7 @@ class ThemisClient(
         pool_size: Maximum connections per node.
         connect_timeout: Seconds per connection attempt.
         retry: A full retry policy; overrides `max_retries`.
-        retry_budget: Limits retries across all calls; may be shared between clients.
+        retry_budget: Limits retries across all calls; may be shared between clients. If set, failover spends it too.
         idempotency_keys: Whether each write gets an idempotency key, which makes it safe to retry. Without one, a
             write that may have reached a server is never resent.
         refresh_interval: Seconds between background topology refreshes.
@@ -106,7 +106,7 @@ class ThemisClient(
         endpoints: str | Sequence[str] | None = None,
         namespace: str = "default",
         timeout: float = TIMEOUT_S_DEFAULT,
-        max_retries: int = 3,
+        max_retries: int = RETRIES_DEFAULT,
         *,
         token: Token | None = None,
         user: str | None = None,

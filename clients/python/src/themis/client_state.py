@@ -142,7 +142,9 @@ class ClientState:
             query_idempotency_key=(
                 options.query_idempotency_key if query_idempotency_key is None else query_idempotency_key
             ),
-            formats=ValueFormats(datetimes or options.formats.datetimes, decimals or options.formats.decimals),
+            formats=ValueFormats(
+                datetimes or options.formats.datetimes, decimals or options.formats.decimals, options.formats.lossless
+            ),
             query=_with_changes(
                 template, {"options": _with_changes(template.options or QueryOptions(), query_options)}
             ),

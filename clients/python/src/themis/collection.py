@@ -83,23 +83,28 @@ class CollectionHandle(CollectionMethods[DocumentT], FilterMethods[DocumentT], H
                 if (retry := loader.record(batch, outcome)) is not None:
                     loader.record(retry, send(retry))
 
-        def begin(batch: Batch | None) -> None:
+        def begin(batch: Batch | None, *, is_last: bool = False) -> None:
             if batch is None:
                 return
             settle(parallel - 1, batch)
             if loader.cause is not None:
                 loader.record(batch, loader.cause)
                 return
+            if is_last:  # there is nothing left to encode meanwhile, so a small input needs no thread
+                sent: Future[Outcome] = Future()
+                sent.set_result(send(batch))
+                in_flight[sent] = batch
+                return
             # Copy the caller's context, which holds the OpenTelemetry parent span.
             in_flight[threads.submit(copy_context().run, send, batch)] = batch
 
         with ThreadPoolExecutor(parallel, thread_name_prefix="themis-put") as threads:
             try:
-                for item in _each(documents, self._client.formats):
+                for item in items_of(documents, self._client.formats):
                     begin(loader.add(item))
                     if loader.should_stop:
                         break
-                begin(loader.flush())
+                begin(loader.flush(), is_last=True)
             except Exception as error:
                 settle(0)
                 error.add_note(loader.note())
@@ -226,7 +231,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
             await asyncio.sleep(0)  # send it before reading the next batch
 
         try:
-            async for item in _aeach(documents, self._client.formats):
+            async for item in async_items_of(documents, self._client.formats):
                 batch = loader.add(item)
                 if batch is not None:
                     await begin(batch)
@@ -303,17 +308,19 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
         return f"<AsyncCollectionHandle {self.name!r} model={self.model!r} namespace={self.namespace!r}>"
 
 
-def _each(documents: Documents, formats: ValueFormats) -> Iterator[Any]:
+def items_of(documents: Documents, formats: ValueFormats) -> Iterator[Any]:
+    """The input of `put_many` as documents and (key, document) tuples."""
     if isinstance(documents, Frame):
-        return frame_documents.documents(documents, digits=formats.fraction_digits)
+        return frame_documents.documents(documents, digits=formats.fraction_digits, lossless=formats.lossless)
     source: Any = documents
     return iter(source.items() if isinstance(documents, Mapping) else source)
 
 
-async def _aeach(documents: Documents | AsyncIterable[Any], formats: ValueFormats) -> AsyncIterator[Any]:
+async def async_items_of(documents: Documents | AsyncIterable[Any], formats: ValueFormats) -> AsyncIterator[Any]:
+    """Like `items_of`, also for an async iterable."""
     if isinstance(documents, AsyncIterable):
         async for item in documents:
             yield item
         return
-    for item in _each(documents, formats):
+    for item in items_of(documents, formats):
         yield item

@@ -89,7 +89,10 @@ class CollectionMethods(HandleMethods, Generic[DocumentT]):
 
         Raises DuplicateKey if the key exists.
         """
-        return self._run(lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True))
+        written = self._run(
+            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
+        )
+        return written.key
 
     def patch(
         self,

@@ -41,9 +41,11 @@ from themis.hooks import HookList, RequestEnd, RequestRetry, RequestStart, logge
 from themis.locality import Locality
 from themis.options import STRONG, Options, ReadOptions
 from themis.retry import parse_retry_after
+from themis.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.router import Router
 from themis.session import Session
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.upgrade_hints import with_upgrade_hint
 
 __all__ = ["OPERATION", "Call", "Core", "Reply", "perform"]
 
@@ -52,6 +54,8 @@ OPERATION: Final[dict[str, Operation]] = {operation.operation_id: operation for 
 
 _REDIRECTS_MAX: Final = 3
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
+_SILENCE_S_MIN: Final = 10.0
+_TIMER_RESOLUTION_S: Final = 0.01
 # Statuses that a proxy may return itself, without a problem document.
 _GATEWAY_STATUSES: Final = frozenset({429, 502, 503, 504})
 
@@ -249,7 +253,8 @@ def perform(core: Core, call: Call) -> Flow[Reply]:
     core.options.read.check_operation(call.operation.operation_id)
     began = core.clock()
     deadline = (began if call.began is None else call.began) + call.timeout_s
-    state = CallState(deadline, core.new_id(), call.any_replica or (call.read.any_replica and not call.to_leader))
+    any_replica = call.any_replica or (call.read.any_replica and not call.to_leader)
+    state = CallState(deadline, core.new_id(), any_replica, RetryLimiter(core, call.operation, call.retries_max))
     core.options.budget.earn()
     if not core.hooks:
         try:
@@ -297,6 +302,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
         if call.endpoint is None and router.wants_topology and not call.anonymous:
             yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S), is_refresh=False)
             remaining = state.deadline - core.clock()
+        if call.once and _may_resend_query(core, call):
+            call = msgspec.structs.replace(call, once=False, repeatable=True)
         state.key_hash = with_placement(core, call, headers)
         # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
         target = with_session(core, call, state, headers) if call.read.any_replica else call.target
@@ -314,8 +321,16 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             core.refresh_wanted()
         state.attempts += 1
         state.status = None
+        silence_s = _silence_s(core, call, state) if call.is_long_running else None
         request = Request(
-            call.operation.method, endpoint, target, headers, call.body, call.long_poll, call.outlasts_timeout
+            call.operation.method,
+            endpoint,
+            target,
+            headers,
+            call.body,
+            call.long_poll,
+            call.outlasts_timeout,
+            silence_s,
         )
         try:
             response: Response = yield Send(request, _attempt_s(core, call, state, remaining))
@@ -329,6 +344,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
                 _report_retry(core, call, state, failure.kind.value, 0.0)
                 continue
             reason, retry_after_s = failure.kind.value, None
+            cause = QUEUE_TIMEOUT if failure.kind is FailureKind.TIMEOUT and not failure.sent else reason
+            state.avoid = endpoint
         else:
             state.status = status = response.status
             if call.one_entity:
@@ -358,7 +375,7 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             error = rejection
             state.avoid = endpoint
             state.tried.add(endpoint)
-            reason = rejection.code or f"status_{status}"
+            reason = cause = rejection.code or f"status_{status}"
             retry_after_s = parse_retry_after(response.headers.get("retry-after"), core.wall_clock())
             # Older releases respond to HEAD with a bare status and no error code.
             is_bare_503 = status == 503 and call.operation.method == "HEAD" and not rejection.code
@@ -369,8 +386,26 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
                 retry_after_s = None
         if not repeatable:
             raise error
-        yield Sleep(_next_wait(core, call, state, error, reason, retry_after_s), call.long_poll)
+        wait_s = state.limiter.next_wait_s({cause}, retry_after_s, state.deadline - remaining, state.deadline)
+        if wait_s is None:
+            raise error
+        _report_retry(core, call, state, reason, wait_s)
+        yield Sleep(wait_s, call.long_poll)
         waited_after = error
+
+
+def _may_resend_query(core: Core, call: Call) -> bool:
+    """Whether a query that writes is retried. Release 0.3, whose token table has no ID, ignores its key."""
+    view = core.router.view
+    honors_key = view is not None and view.table_id is not None
+    return core.options.retries_write_queries and "Idempotency-Key" in call.headers and honors_key
+
+
+def _silence_s(core: Core, call: Call, state: CallState) -> float | None:
+    """Return how long a long-running call waits for a silent node before it fails over; None if it stays."""
+    silence_s = max(core.options.retry.attempt_timeout_s, _SILENCE_S_MIN)
+    may_fail_over = call.repeatable and core.router.is_cluster and state.limiter.has_unlimited_failover
+    return silence_s if may_fail_over and silence_s < call.timeout_s else None
 
 
 def _attempt_s(core: Core, call: Call, state: CallState, remaining: float) -> float:
@@ -379,7 +414,7 @@ def _attempt_s(core: Core, call: Call, state: CallState, remaining: float) -> fl
     if call.outlasts_timeout:
         return call.timeout_s
     # Calls with their own retry limit are health checks, which should fail fast.
-    if call.is_long_running or (call.retries_max is None and state.retries >= policy.retries_max):
+    if call.is_long_running or (call.retries_max is None and state.limiter.retries >= policy.retries_max):
         return remaining
     return min(remaining, policy.attempt_timeout_s)
 
@@ -424,6 +459,8 @@ def _classify_failure(
     pool_was_busy = failure.kind is FailureKind.TIMEOUT and not failure.sent
     state.tried.add(endpoint)
     is_still_running = call.is_long_running and not call.outlasts_timeout and failure.kind is FailureKind.TIMEOUT
+    if is_still_running and _silence_s(core, call, state) is not None:
+        is_still_running = core.clock() >= state.deadline - _TIMER_RESOLUTION_S
     if not failure.reused and not pool_was_busy and not is_still_running:
         core.router.record_failure(endpoint)
         core.refresh_wanted()
@@ -461,36 +498,13 @@ def _classify_status(
     unknown = state.outcome_unknown and (retryable or status >= 500 or status in (401, 403))
     error = api_error(
         status,
-        problem,
+        with_upgrade_hint(problem, call.operation.operation_id, call.target),
         attempts=state.attempts,
         request_id=state.request_id,
         retryable=retryable,
         outcome_unknown=unknown,
     )
     return error, retryable and not call.once
-
-
-def _next_wait(
-    core: Core,
-    call: Call,
-    state: CallState,
-    error: ApiError | TransportError | TimeoutError,
-    reason: str,
-    retry_after_s: float | None,
-) -> float:
-    """Return the wait before the next attempt, or raise `error` if no retry is allowed."""
-    policy = core.options.retry
-    retries_max = policy.retries_max if call.retries_max is None else call.retries_max
-    remaining = state.deadline - core.clock()
-    if state.retries >= retries_max:
-        raise error
-    state.retries += 1
-    wait_s = policy.wait_s(state.retries, retry_after_s, core.uniform)
-    # Fail now rather than sleep past the deadline.
-    if wait_s >= remaining or not core.options.budget.spend():
-        raise error
-    _report_retry(core, call, state, reason, wait_s)
-    return wait_s
 
 
 def _redirect_target(core: Core, state: CallState, problem: dict[str, Any]) -> Endpoint | None:

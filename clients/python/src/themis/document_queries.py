@@ -12,6 +12,7 @@ from themis._generated.models import QueryResult
 from themis._generated.operations import Operation
 from themis.calls import key_header
 from themis.core import OPERATION, Call, Core
+from themis.document_codec import DocumentCodec
 from themis.entities import IfMatch, versions_of
 from themis.errors import ApiError, ConfigurationError, EncodingError, EntityNotFound
 from themis.field_aliases import stored_request
@@ -33,6 +34,7 @@ from themis.options import IdempotencyKey
 from themis.page import Page
 from themis.pydantic_models import dump_model, is_model, partial_members
 from themis.queries import CursorReader, Sender, read_level
+from themis.range_filters import check_ranges, without_text_values
 from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 
 __all__ = ["DocumentQueries", "FieldPaths", "Filter", "ServerTooOld", "UpdateOperators"]
@@ -85,7 +87,7 @@ class DocumentQueries:
         core: The client, with the timeout and the read consistency of the call.
         namespace: The collection's namespace.
         collection: Its name.
-        kind: The type to decode documents as.
+        kind: The type to decode documents as, or the codec of a `connect` handle.
         idempotency_key: The key of a write.
         send: Replaces the plain request, for example by a statement of a transaction.
         in_transaction: Whether writes are only buffered, so that their requests can be repeated.
@@ -94,7 +96,7 @@ class DocumentQueries:
     core: Core
     namespace: str
     collection: str
-    kind: type[Any] | None = None
+    kind: type[Any] | DocumentCodec | None = None
     idempotency_key: IdempotencyKey = False
     send: Sender | None = None
     in_transaction: bool = False
@@ -120,7 +122,9 @@ class DocumentQueries:
     def _find(
         self, op: str, sort: SortOrder | None, fields: Projection | None, skip: int, **members: Any
     ) -> Flow[Page[Any]]:
-        kind = self.kind if fields is None else None
+        kind = self.kind
+        if fields is not None:  # a part of a document is not of its type
+            kind = DocumentCodec(None) if isinstance(kind, DocumentCodec) else None
         return self._read(op, kind, sort=sort_paths(sort), skip=skip or None, **projection_members(fields), **members)
 
     def find_one(
@@ -129,6 +133,11 @@ class DocumentQueries:
         """The first matching document, or None."""
         found = yield from self._find("find_one", sort, fields, skip, filter=filter)
         return found[0] if found else None
+
+    def reader(self, filter: Filter | None, sort: SortOrder | None) -> CursorReader:
+        """A cursor over the matching documents, which are not decoded yet."""
+        call = self._read_call("find", filter=filter, sort=sort_paths(sort))
+        return _DocumentReader(self._core_for(self.kind), call, self.send)
 
     def count(self, filter: Filter | None) -> Flow[int]:
         """The number of matching documents."""
@@ -169,20 +178,23 @@ class DocumentQueries:
         if "unset" in changes:
             changes["unset"] = _list(changes["unset"])
         for name in ("set", "set_on_insert"):
+            if name in changes and isinstance(self.kind, DocumentCodec):
+                changes[name] = self.kind.assignments(changes[name], only_set=name == "set")
             if name in changes and not isinstance(model := changes[name], Mapping):
                 changes[name] = _fields_of(self.core, model, only_set=name == "set")
         return changes
 
-    def _read(self, op: str, kind: type[Any] | None, **members: Any) -> Flow[Page[Any]]:
+    def _read(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
+        return self._fetch(op, self._read_call(op, **members), kind)
+
+    def _read_call(self, op: str, **members: Any) -> Call:
         read = self.core.options.read
         headers: dict[str, str] = {}
         consistency, max_lag_ms = read_level(self.core, read, headers)
         call = self._call(_READ, headers, op=op, consistency=consistency, max_lag_ms=max_lag_ms, **members)
-        return self._fetch(
-            op, msgspec.structs.replace(call, any_replica=read.any_replica and consistency != "strong"), kind
-        )
+        return msgspec.structs.replace(call, any_replica=read.any_replica and consistency != "strong")
 
-    def _write(self, op: str, kind: type[Any] | None, **members: Any) -> Flow[Page[Any]]:
+    def _write(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
         headers = key_header(self.core, self.idempotency_key)
         call = self._call(_WRITE, headers, op=op, **members)
         return self._fetch(
@@ -199,7 +211,14 @@ class DocumentQueries:
     def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
         options = self.core.options
         body: dict[str, Any] = {"namespace": self.namespace, "collection": self.collection}
-        body |= {name: value for name, value in stored_request(self.kind, members).items() if value is not None}
+        if not isinstance(self.kind, DocumentCodec):
+            members = stored_request(self.kind, members)
+        elif self.kind.kind is not None:
+            members = self.kind.fields.request(members)
+        body |= {name: value for name, value in members.items() if value is not None}
+        check_ranges(options.formats, body.get("filter"), body.get("changes", {}) if operation is _WRITE else None)
+        if operation is _WRITE and options.formats.lossless and "filter" in body:
+            body["filter"] = without_text_values(body["filter"])
         where, pull = self._encode_conditions(body, "filter"), self._encode_conditions(body.get("changes", {}), "pull")
         if (
             matching := matching_to_send(options.array_matching, where or (b"{}" if "sort" in body else None), pull)
@@ -223,8 +242,13 @@ class DocumentQueries:
         members[name] = msgspec.Raw(json)
         return json
 
-    def _fetch(self, op: str, call: Call, kind: type[Any] | None) -> Flow[Page[Any]]:
-        reader = _DocumentReader(self.core if kind is None else self.core.with_raw_numbers(), call, self.send)
+    def _core_for(self, kind: type[Any] | DocumentCodec | None) -> Core:
+        if isinstance(kind, DocumentCodec):
+            return kind.reading(self.core)
+        return self.core if kind is None else self.core.with_raw_numbers()
+
+    def _fetch(self, op: str, call: Call, kind: type[Any] | DocumentCodec | None) -> Flow[Page[Any]]:
+        reader = _DocumentReader(self._core_for(kind), call, self.send)
         try:
             rows = yield from reader.fetch_all()
         except ApiError as error:
@@ -236,6 +260,8 @@ class DocumentQueries:
         if kind is None:
             return Page(rows, reader.next_cursor)
         try:
+            if isinstance(kind, DocumentCodec):
+                return Page(map(kind.decode, rows), reader.next_cursor)
             return Page([decoder_of(kind).convert(row, self.collection) for row in rows], reader.next_cursor)
         except EncodingError as error:
             if op == "update" and not self.in_transaction:
@@ -264,7 +290,9 @@ def _fields_of(core: Core, model: Document, *, only_set: bool) -> dict[str, Any]
     members = {
         name: value for name, value in decode_document(encoded, msgspec.Raw).items() if name not in SYSTEM_ATTRIBUTES
     }
-    return dict(_by_path(members, "", model if is_partial else None))
+    # Raw values pass through no serializer a second time.
+    paths = _by_path(members, "", model if is_partial else None)
+    return {path: msgspec.Raw(msgspec.json.encode(value)) for path, value in paths}
 
 
 def _by_path(members: dict[str, Any], prefix: str, model: Any) -> Iterator[tuple[str, Any]]:

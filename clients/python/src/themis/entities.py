@@ -23,7 +23,7 @@ from themis.errors import (
     PreconditionFailed,
     SchemaViolation,
 )
-from themis.fetched_keys import fetched_key
+from themis.fetched_keys import fetched_key, is_changed_copy
 from themis.flow import Flow
 from themis.json_codec import Document, FloatHook, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
@@ -237,19 +237,22 @@ def insert(
     timeout_s: float | None,
     *,
     by_handle: bool = False,
-) -> Flow[str]:
+) -> Flow[WriteResult]:
     """Create an entity under a new UUID, derived from the caller's idempotency key if there is one.
 
     If the collection has a primary key, the server reports the key to use instead. A typed document's own
-    `_key` comes first, and with `by_handle` also a mapping's. If a key that `get` filled in is taken, a copy is stored.
+    `_key` comes first, and with `by_handle` also a mapping's. A fetched object that was changed is stored as a copy.
     """
-    is_fetched = fetched_key(data) is not None
+    is_fetched, is_copy = fetched_key(data) is not None, is_changed_copy(data, keys.prefix)
     if by_handle or is_fetched or not isinstance(data, Mapping) or has_only_revision(data):
         where, data = split_address(data, keys, core.options.formats)
         if where is not None:
             try:
                 return (yield from create(core, where, data, idempotency_key, timeout_s))
-            except (DuplicateKey, SchemaViolation):  # the copy of a row has another primary key
+            except DuplicateKey:
+                if not is_copy:
+                    raise
+            except SchemaViolation:  # the copy of a row has another primary key
                 if not is_fetched:
                     raise
             # The failed request has used up the caller's idempotency key.
@@ -262,27 +265,27 @@ def insert(
     )
     try:
         # The UUID is private to this call, so a retry is safe even without an idempotency key.
-        yield from perform(core, msgspec.structs.replace(call, repeatable=True))
+        reply = yield from perform(core, msgspec.structs.replace(call, repeatable=True))
     except PreconditionFailed as error:
         if error.attempts == 1:
             raise
+        return WriteResult(urn, error.problem.get("version") or 0, created=True)
     except SchemaViolation as error:
         key = error.problem.get("key")
         if not isinstance(key, str):
             raise
         return (yield from create(core, keys.address(key), data, idempotency_key, timeout_s))
-    return urn.uuid
+    return _write_result(reply, Address(urn), created=True)
 
 
 def create(
     core: Core, where: Address, data: Document, idempotency_key: IdempotencyKey, timeout_s: float | None
-) -> Flow[str]:
-    """Create an entity under a given key, and return that. Raises DuplicateKey."""
+) -> Flow[WriteResult]:
+    """Create an entity under a given key. Raises DuplicateKey."""
     try:
-        yield from put(core, where, data, None, "*", idempotency_key, timeout_s)
+        return (yield from put(core, where, data, None, "*", idempotency_key, timeout_s))
     except PreconditionFailed as taken:
         raise duplicate_key(taken, where.urn.collection, where.key) from None
-    return where.key
 
 
 def patch(
@@ -423,7 +426,7 @@ def _decoded(core: Core, reply: Reply, where: Address, kind: type[_T] | None) ->
         return _document(reply, core.float_hook)
     key, version = _name(reply) or where.key, _version_if_any(reply)
     document: _T = decoder_of(kind).decode_entity(
-        reply.response.body, where.label, key, version, core.options.fill_keys
+        reply.response.body, where.label, where.urn.prefix.text, key, version, core.options.fill_keys
     )
     return document
 

@@ -322,4 +322,5 @@ class EntityMethods(Methods):
         with a primary key the document's own key is used, and DuplicateKey is raised if it exists.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))
+        written = self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))
+        return written.key

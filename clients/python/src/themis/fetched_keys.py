@@ -13,9 +13,9 @@ from typing import Any, Final
 
 from msgspec.structs import force_setattr
 
-from themis.field_aliases import declared_fields
+from themis.declared_fields import declared_fields
 
-__all__ = ["AMBIGUOUS_WRITE", "fetched_key", "mark_fetched"]
+__all__ = ["AMBIGUOUS_WRITE", "fetched_key", "is_changed_copy", "mark_fetched"]
 
 AMBIGUOUS_WRITE: Final = (
     "its _key was filled by get(type=...), and that document exists: to replace it, pass {key: document} or create "
@@ -25,27 +25,27 @@ _SWEEP_MIN: Final = 1024
 
 
 class _KeyRegistry:
-    """The class that each key was filled into, by identity. Strings have no weak references, hence the sweep."""
+    """What each key was filled into, by identity. Strings have no weak references, hence the sweep."""
 
     def __init__(self) -> None:
-        self.entries: dict[int, tuple[object, type]] = {}
+        self.entries: dict[int, tuple[object, type, str, int]] = {}
         self._lock = threading.Lock()
         self._sweep_at = _SWEEP_MIN
 
-    def add(self, key: object, owner: type) -> None:
+    def add(self, key: object, owner: type, prefix: str, fingerprint: int) -> None:
         with self._lock:
             if len(self.entries) >= self._sweep_at:
                 probe = (object(), owner)
                 unused = sys.getrefcount(probe[0])
                 self.entries = {at: entry for at, entry in self.entries.items() if sys.getrefcount(entry[0]) > unused}
                 self._sweep_at = max(_SWEEP_MIN, 2 * len(self.entries))
-            self.entries[id(key)] = key, owner
+            self.entries[id(key)] = key, owner, prefix, fingerprint
 
 
 _registry: Final = _KeyRegistry()
 
 
-def mark_fetched(document: Any) -> None:
+def mark_fetched(document: Any, prefix: str = "") -> None:
     """Record that a read has filled the key of a document, if that is an optional field."""
     name, value = _optional_field(document)
     if value is None:
@@ -60,7 +60,7 @@ def mark_fetched(document: Any) -> None:
             force_setattr(document, name, value)
         else:
             object.__setattr__(document, name, value)  # it may be frozen
-    _registry.add(value, document.__class__)
+    _registry.add(value, document.__class__, prefix, _fingerprint(document))
 
 
 def fetched_key(document: Any) -> object | None:
@@ -70,6 +70,19 @@ def fetched_key(document: Any) -> object | None:
     key = _optional_field(document)[1]
     entry = _registry.entries.get(id(key))
     return key if entry is not None and document.__class__ in (entry[1], dict) else None
+
+
+def is_changed_copy(document: Any, prefix: str) -> bool:
+    """Whether an object was fetched from the collection of this URN prefix, and has been changed since."""
+    if (key := fetched_key(document)) is None:
+        return False
+    origin, fingerprint = _registry.entries[id(key)][2:]
+    return origin == prefix and fingerprint != _fingerprint(document)
+
+
+def _fingerprint(document: Any) -> int:
+    # A class's own `repr` may leave fields out.
+    return hash(repr(getattr(document, "__dict__", document)))
 
 
 def _optional_field(document: Any) -> tuple[str, Any]:

@@ -1,171 +1,254 @@
-"""Translates the field names of a handle's type to the names that they are stored under.
-
-Stored names, and names that the type does not declare, stay as they are.
-"""
+"""Translates the field names and operands of a request to what a handle's type stores (see `field_codec`)."""
 
 from __future__ import annotations
 
-import dataclasses
-from collections.abc import Mapping
-from functools import lru_cache
-from typing import Annotated, Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args, get_origin, get_type_hints
+import re
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from datetime import time, timedelta
+from decimal import Decimal
+from typing import Any, Final, TypeAlias
+from uuid import UUID
 
 import msgspec
 
 from themis.errors import ConfigurationError
+from themis.field_codec import UNTYPED, FieldCodec, codec_of
 from themis.pydantic_models import is_model
+from themis.range_filters import RANGE_OPERATORS
+from themis.standard_types import RealDateTypes
 
-__all__ = ["DeclaredField", "declared_fields", "stored_patch", "stored_request"]
+__all__ = ["FieldTranslator", "stored_patch", "stored_request"]
 
-_Types: TypeAlias = tuple[Any, ...]
-"""The types that a value may have."""
+_Codecs: TypeAlias = list[FieldCodec]
+"""The codecs that a value may have: several in a union."""
 
-
-class DeclaredField(NamedTuple):
-    """A field of a model, Struct, dataclass or TypedDict."""
-
-    name: str
-    stored_name: str
-    type: Any
-    is_required: bool
+_SYSTEM: Final = ("_key", "_id", "_rev", "_from", "_to")
+_ARRAYS: Final = (list, tuple, set, frozenset)
+_JSON_SCALARS: Final = (str, int, float, bool, type(None))
+_PARSED: Final = (RealDateTypes.DATETIME, time, timedelta, Decimal, UUID)
+_ARRAY_DEPTH_MAX: Final = 4
 
 
 def stored_request(kind: Any, members: dict[str, Any]) -> dict[str, Any]:
-    """Translate the filter, sort, projection and update operators of a request."""
-    if kind is None:
-        return members
-    types, stored = _alternatives(kind), dict(members)
-    for name in members.keys() & {"filter", "sort", "fields", "projection"}:
-        stored[name] = _paths(types, members[name])
-    if "changes" in members:
-        stored["changes"] = {operator: _paths(types, paths) for operator, paths in members["changes"].items()}
-    return stored
+    """Translate a request of a `ThemisClient` handle."""
+    return members if kind is None else FieldTranslator(kind, is_strict=False).request(members)
 
 
 def stored_patch(kind: Any, changes: Any) -> Any:
     """Translate a merge patch that is a mapping. A typed one is encoded under its aliases anyway."""
-    return changes if kind is None else _value(_alternatives(kind), changes, has_paths=False)
+    return changes if kind is None else FieldTranslator(kind, is_strict=False).document(changes)
 
 
-@lru_cache(maxsize=1024)
-def declared_fields(kind: Any) -> tuple[DeclaredField, ...]:
-    """Return the fields of a type; none unless it is a record."""
-    record: Any = get_origin(kind) or kind
-    if is_model(record):
-        record.model_rebuild()  # resolves forward references
-        fields = [
-            DeclaredField(name, field.serialization_alias or name, field.annotation, field.is_required())
-            for name, field in record.model_fields.items()
-        ]
-        for name, field in record.model_computed_fields.items():
-            fields.append(DeclaredField(name, field.alias or name, field.return_type, False))
-        return (*fields, *[DeclaredField(name, name, Any, False) for name in record.__private_attributes__])
-    if hasattr(record, "__struct_fields__"):
-        return tuple(
-            DeclaredField(one.name, one.encode_name, one.type, one.required) for one in msgspec.structs.fields(kind)
-        )
-    if hasattr(record, "__dataclass_fields__"):
-        required = {one.name for one in dataclasses.fields(record) if one.default is one.default_factory}
-    elif hasattr(record, "__required_keys__"):
-        # With postponed annotations, `__required_keys__` overlooks NotRequired.
-        required = {
-            name for name in record.__required_keys__ if "NotRequired[" not in str(record.__annotations__[name])
-        }
-    else:
-        return ()
-    bound = dict(zip(getattr(record, "__parameters__", ()), get_args(kind), strict=False))
-    return tuple(
-        DeclaredField(name, name, _bind(hint, bound), name in required) for name, hint in _hints(record).items()
-    )
+class FieldTranslator:
+    """Translates for one type. Every method raises ConfigurationError.
+
+    Args:
+        kind: The type of the documents.
+        is_strict: False keeps unknown names, and operands that may already be in their stored form.
+    """
+
+    def __init__(self, kind: Any, *, is_strict: bool) -> None:
+        self._root = [codec_of(kind)]
+        self._is_strict = is_strict
+
+    def request(self, members: dict[str, Any]) -> dict[str, Any]:
+        """Translate the filter, sort, projection and update operators of a request."""
+        stored = dict(members)
+        for name in members.keys() & {"sort", "fields", "projection"}:
+            stored[name] = self.paths(members[name])
+        if "filter" in members:
+            stored["filter"] = self.filter(members["filter"])
+        if "changes" in members:
+            stored["changes"] = {name: self._changes(name, paths) for name, paths in members["changes"].items()}
+        return stored
+
+    def filter(self, filter: Any) -> Any:
+        """Translate a filter."""
+        return self._filter(self._root, filter, "")
+
+    def document(self, document: Any) -> Any:
+        """Translate a document or a merge patch."""
+        return self._value(self._root, document, "")
+
+    def paths(self, paths: Any, codecs: _Codecs | None = None) -> Any:
+        """Translate a path with an optional minus sign, a list of them, or the names of a mapping."""
+        if isinstance(paths, str):
+            sign = "-" if paths.startswith("-") else ""
+            return sign + self._path(codecs or self._root, paths.removeprefix(sign))[0]
+        if paths.__class__ in _ARRAYS:
+            return [self.paths(path, codecs) for path in paths]
+        return _mapped(paths, lambda path, member: (self.paths(path, codecs), member))
+
+    # Names
+
+    def _path(self, codecs: _Codecs, path: Any) -> tuple[str, _Codecs]:
+        names: list[str] = []
+        for step in str(path).split("."):
+            name = step.removesuffix("[*]")
+            stored, codecs = self._member(codecs, name)
+            if "." in stored:
+                raise ConfigurationError(
+                    f"the field {name!r} is stored as {stored!r}, which no path can address: use AQL"
+                )
+            names.append(stored + step.removeprefix(name))
+        return ".".join(names), codecs
+
+    def _member(self, outer: _Codecs, name: Any) -> tuple[Any, _Codecs]:
+        """Return the stored name of a member, and its codecs. A path looks through arrays."""
+        if str(name).isdigit() and any(codec.elements for codec in outer):
+            return name, _elements(outer, int(name))
+        codecs, level = list(outer), outer
+        for _ in range(_ARRAY_DEPTH_MAX):
+            level = [element for codec in level for element in codec.elements]
+            codecs += level
+        fields = [field for codec in codecs for field in codec.fields]
+        found = [one for one in fields if one[0].stored_name == name] or [one for one in fields if one[0].name == name]
+        names = sorted({field.stored_name for field, _ in found})
+        if len(names) > 1:
+            raise ConfigurationError(f"the field {name!r} is stored as {' or '.join(names)}: use one of these names")
+        if found:
+            return names[0], [codec for _, codec in found]
+        if not (outer is self._root and name in _SYSTEM):
+            if extras := [extra for codec in codecs for extra in codec.extras]:
+                return name, extras
+            if self._is_strict:
+                known = ", ".join(dict.fromkeys(field.name for field, _ in fields)) or "none"
+                raise ConfigurationError(
+                    f"unknown field {name!r:.80} (the fields there are: {known}): declare it, or use an untyped handle"
+                )
+        return name, [UNTYPED]
+
+    # Operators
+
+    def _filter(self, codecs: _Codecs, filter: Any, at: str) -> Any:
+        def translate(name: Any, operand: Any) -> tuple[Any, Any]:
+            if str(name).startswith("$"):
+                return name, self._operator(codecs, name, operand, at)
+            stored, inner = self._path(codecs, name)
+            return stored, (self._filter if _has_operators(operand) else self._value)(inner, operand, name)
+
+        return _mapped(filter, translate)
+
+    def _operator(self, codecs: _Codecs, name: str, operand: Any, at: str) -> Any:
+        if name in ("$elemMatch", "$has", "$all"):
+            codecs = _elements(codecs)
+        if name in ("$not", "$elemMatch"):
+            return self._filter(codecs, operand, at)
+        if name in ("$eq", "$ne", "$has"):
+            return self._value(codecs, operand, at)
+        if name in RANGE_OPERATORS:
+            return self._bound(codecs, operand, at)
+        if name == "$sort":
+            return self.paths(operand, codecs)
+        if hasattr(operand, "__iter__") and not issubclass(operand.__class__, str | bytes | Mapping):
+            if name in ("$and", "$or", "$nor"):
+                return [self._filter(codecs, each, at) for each in operand]
+            if name in ("$in", "$nin", "$all", "$each"):
+                return [self._value(codecs, each, at) for each in operand]
+        return operand
+
+    def _changes(self, operator: str, paths: Any) -> Any:
+        def translate(path: Any, operand: Any) -> tuple[Any, Any]:
+            stored, codecs = self._path(self._root, path)
+            if operator in ("push", "add_to_set", "pull"):
+                codecs = _elements(codecs)
+                if _has_operators(operand) or (operator == "pull" and _is_mapping(operand)):
+                    return stored, self._filter(codecs, operand, path)
+            return stored, (self._bound if operator in ("min", "max") else self._value)(codecs, operand, path)
+
+        return self.paths(paths) if operator == "unset" else _mapped(paths, translate)
+
+    # Values
+
+    def _bound(self, codecs: _Codecs, value: Any, at: str) -> Any:
+        value = _parsed(codecs, value) if self._is_strict else value
+        stored = self._value(codecs, value, at)
+        if isinstance(stored, str) and isinstance(value, int | float | Decimal | timedelta | RealDateTypes.DATE):
+            # A date sorts as text if it begins with its year and month. No time zone moves this one out of them.
+            probe = self._value(codecs, value.replace(2001, 2, 15), at) if isinstance(value, RealDateTypes.DATE) else ""
+            if not re.match(r"2001\D?02", probe):
+                raise ConfigurationError(
+                    f"the field {at!r} is stored as text such as {stored!r:.80}, which does not sort by value: "
+                    "store a number or an ISO 8601 time, or convert it in AQL"
+                )
+        return stored
+
+    def _value(self, codecs: _Codecs, value: Any, at: str) -> Any:
+        if value is None or value.__class__ in (re.Pattern, msgspec.Raw) or codecs == [UNTYPED]:
+            return value
+        if _is_mapping(value):
+            if not (self._is_strict and any(codec.is_custom and codec.extras and not codec.fields for codec in codecs)):
+                return _mapped(value, lambda name, member: self._entry(codecs, name, member))
+        elif value.__class__ in _ARRAYS:
+            is_vector = all(each.__class__ is float for each in value)
+            if not is_vector and (not any(codec.is_custom for codec in codecs) or any(map(_is_mapping, value))):
+                return [self._value(_elements(codecs, index), each, at) for index, each in enumerate(value)]
+        elif all(codec.is_array for codec in codecs) and not getattr(value, "ndim", 0):
+            codecs = _elements(codecs)  # a comparison also matches an element
+        return self._dump(codecs, _parsed(codecs, value) if self._is_strict else value, at)
+
+    def _entry(self, codecs: _Codecs, name: Any, value: Any) -> tuple[Any, Any]:
+        if len(codecs) == 1 and name in codecs[0].verbatim_fields and _is_json(value):
+            return name, value
+        stored, inner = self._member(codecs, name)
+        return stored, self._value(inner, value, name)
+
+    def _dump(self, codecs: _Codecs, value: Any, at: str) -> Any:
+        if not self._is_strict and is_model(value) and not any(codec.is_custom for codec in codecs):
+            return value  # as the field's type, a subclass would lose its own fields
+        forms: list[Any] = []
+        failure = None
+        for codec in [codec for codec in codecs if value.__class__ in codec.types] or codecs:
+            try:
+                forms.append(value if codec.dump is None else codec.dump(value))
+            except Exception as error:  # the application's serializer may raise anything
+                failure = error
+        if len(forms) == 1 or len(set(map(repr, forms))) == 1:
+            became_text = isinstance(forms[0], str) and not isinstance(value, str)
+            return forms[0] if self._is_strict or became_text or not _is_json(value) else value
+        if not self._is_strict:
+            return value
+        reason = "the members of its union store it differently" if forms else repr(failure)
+        raise ConfigurationError(
+            f"a {value.__class__.__name__} cannot be encoded for the field {at!r} ({reason}): "
+            "pass a value of the field's type, or its stored form to an untyped handle"
+        ) from failure
 
 
-def _hints(record: Any) -> dict[str, Any]:
-    try:
-        return get_type_hints(record)
-    except NameError:  # a local class, which only the enclosing pydantic model can resolve
-        return dict(record.__annotations__)
+def _elements(codecs: _Codecs, index: int | None = None) -> _Codecs:
+    return [element for codec in codecs for element in codec.elements_at(index)] or [UNTYPED]
 
 
-def _bind(hint: Any, bound: dict[Any, Any]) -> Any:
-    """Substitute the type arguments of a generic record."""
-    if hint.__class__ is TypeVar:
-        return bound.get(hint, Any)
-    parameters = getattr(hint, "__parameters__", ()) if bound and get_origin(hint) else ()
-    return hint[tuple(bound.get(each, Any) for each in parameters)] if parameters else hint
+def _parsed(codecs: _Codecs, value: Any) -> Any:
+    """Read a string as the field's type, whose stored form may be another."""
+    if value.__class__ is str:
+        types = [kind for codec in codecs for kind in codec.types if kind is not type(None)]
+        if types and types[0] in _PARSED and types.count(types[0]) == len(types):
+            with suppress(msgspec.ValidationError):  # a bound such as "2026-03" is compared as text
+                return msgspec.convert(value, types[0])
+    return value
 
 
-def _alternatives(kind: Any, outer: _Types = ()) -> _Types:
-    """The records and mappings in a type. A path looks through unions, aliases and arrays."""
-    origin = get_origin(kind)
-    if origin is Literal or kind in outer:
-        return ()
-    inner: _Types = get_args(kind)
-    if origin is Annotated:
-        inner = inner[:1]
-    elif getattr(kind, "__pydantic_root_model__", False):
-        inner = (kind.model_fields["root"].annotation,)
-    elif (target := getattr(kind, "__value__", None) or getattr(kind, "__supertype__", None)) is not None:
-        inner = (target, *inner)
-    elif _is_mapping(kind) or (isinstance(record := origin or kind, type) and declared_fields(record)):
-        return (kind,)
-    return tuple(found for each in inner for found in _alternatives(each, (*outer, kind)))
-
-
-def _is_mapping(kind: Any) -> bool:
-    origin = get_origin(kind)
-    return isinstance(origin, type) and issubclass(origin, Mapping) and len(get_args(kind)) == 2
-
-
-def _member(types: _Types, name: str) -> tuple[str, _Types]:
-    """Return the stored name of a member, and the types of its value."""
-    values = [get_args(kind)[1] for kind in types if _is_mapping(kind)]
-    fields = [field for kind in types if not _is_mapping(kind) for field in declared_fields(kind)]
-    found = [field for field in fields if field.stored_name == name] or [
-        field for field in fields if field.name == name
-    ]
-    if not found and not values:
-        return name, types if name.isdigit() else ()  # a position in an array
-    names = sorted({field.stored_name for field in found} or {name})
-    if len(names) > 1:
-        raise ConfigurationError(f"the field {name!r} is stored as {' or '.join(names)}: use one of these names")
-    return names[0], tuple(each for kind in values + [field.type for field in found] for each in _alternatives(kind))
-
-
-def _path(types: _Types, path: str) -> tuple[str, _Types]:
-    names: list[str] = []
-    for name in path.split("."):
-        stored, types = _member(types, name)
-        if "." in stored:
-            raise ConfigurationError(f"the field {name!r} is stored as {stored!r}, which no path can address: use AQL")
-        names.append(stored)
-    return ".".join(names), types
-
-
-def _paths(types: _Types, paths: Any) -> Any:
-    """Translate a list of paths, each with an optional minus sign, or a mapping by path."""
-    if isinstance(paths, str):
-        sign = "-" if paths.startswith("-") else ""
-        return sign + _path(types, paths.removeprefix(sign))[0]
-    if paths.__class__ in (list, tuple):
-        return [_paths(types, path) for path in paths]
-    return _value(types, paths, has_paths=True)
-
-
-def _value(types: _Types, value: Any, *, has_paths: bool) -> Any:
-    if types and value.__class__ in (list, tuple):
-        return [_value(types, element, has_paths=has_paths) for element in value]
-    if not types or not issubclass(value.__class__, Mapping):
-        return value
+def _mapped(members: Any, translate: Callable[[Any, Any], tuple[Any, Any]]) -> Any:
+    if not _is_mapping(members):
+        return members
     translated: dict[Any, Any] = {}
-    for name, member in value.items():
-        is_operator = isinstance(name, str) and name.startswith("$")
-        if is_operator:
-            stored, inner = name, types
-        elif not isinstance(name, str):
-            stored, inner = name, _member(types, "")[1]
-        else:
-            stored, inner = _path(types, name) if has_paths or "." in name else _member(types, name)
+    for name, member in members.items():
+        stored, value = translate(name, member)
         if stored in translated:
             raise ConfigurationError(f"{stored!r} is given both by its field name and by its alias: use one of them")
-        translated[stored] = _value(inner, member, has_paths=is_operator)
+        translated[stored] = value
     return translated
+
+
+def _is_mapping(value: Any) -> bool:
+    return isinstance(value, Mapping)
+
+
+def _has_operators(value: Any) -> bool:
+    return _is_mapping(value) and any(str(name).startswith("$") for name in value)
+
+
+def _is_json(value: Any) -> bool:
+    return all(map(_is_json, value)) if value.__class__ in _ARRAYS else value.__class__ in _JSON_SCALARS

@@ -38,5 +38,6 @@ def create_client(options: argparse.Namespace) -> ThemisClient:
     return ThemisClient(
         options.url,
         namespace=options.namespace or os.environ.get("THEMIS_NAMESPACE", "default"),
+        max_retries=3,  # also for failover: a command must report an outage long before its timeout
         tls=TlsOptions(ca_file=ca, cert_file=cert, key_file=key) if ca or cert or key else None,
     )

@@ -51,12 +51,17 @@ class ValueFormats(msgspec.Struct, frozen=True):
     Attributes:
         datetimes: None behaves like `original`, with a warning.
         decimals: How a `Decimal` is written.
+        lossless: Whether this is the encoding of `connect`: datetimes get nine digits if three would lose some, and
+            durations are numbers of seconds.
     """
 
     datetimes: DatetimeFormat | None = None
     decimals: DecimalFormat = "text"
+    lossless: bool = False
 
     def __post_init__(self) -> None:
+        if self.lossless and (self.datetimes, self.decimals) != ("milliseconds", "exact"):
+            raise ConfigurationError("the encoding of connect is fixed: for another, create a ThemisClient")
         if self.datetimes not in (None, "milliseconds", "sortable", "original"):
             raise ConfigurationError(
                 f"datetimes must be 'milliseconds', 'sortable' or 'original', not {self.datetimes!r}"
@@ -68,6 +73,9 @@ class ValueFormats(msgspec.Struct, frozen=True):
     def fraction_digits(self) -> int | None:
         """The fixed number of fractional digits of a datetime; None if it keeps its own."""
         return _FRACTION_DIGITS.get(self.datetimes)
+
+
+LOSSLESS: Final = ValueFormats("milliseconds", "exact", lossless=True)
 
 
 def sortable_text(moment: datetime, digits: int, nanosecond: int = 0) -> str:

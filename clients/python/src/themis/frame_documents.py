@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 import warnings
 from collections.abc import Iterator
-from datetime import datetime
-from typing import Any, Protocol, runtime_checkable
+from datetime import datetime, time, timedelta
+from typing import Any, Final, Protocol, runtime_checkable
 
 from themis.arrays import as_builtin
 from themis.files.arrow import ConversionCallback, batch_to_documents, to_json_value
@@ -13,6 +14,8 @@ from themis.files.reader import CHUNK_ROWS, is_list, is_object
 from themis.frames import load
 
 __all__ = ["Frame", "documents"]
+
+_TIME_TYPE: Final = re.compile(r"\b(timestamp|duration|time32|time64)\[")
 
 
 @runtime_checkable
@@ -24,8 +27,8 @@ class Frame(Protocol):
         ...
 
 
-def documents(frame: Frame, *, digits: int | None = None) -> Iterator[dict[str, Any]]:
-    """Yield the rows of a frame; `digits` is the client's `ValueFormats.fraction_digits`.
+def documents(frame: Frame, *, digits: int | None = None, lossless: bool = False) -> Iterator[dict[str, Any]]:
+    """Yield the rows of a frame; `digits` and `lossless` are those of the client's `ValueFormats`.
 
     Warns once for each kind of value that JSON cannot represent exactly.
     """
@@ -37,18 +40,31 @@ def documents(frame: Frame, *, digits: int | None = None) -> Iterator[dict[str, 
             warnings.warn(message, stacklevel=1)
 
     read = _from_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _from_arrow
-    return read(frame, report, digits)
+    return read(frame, report, digits, lossless)
 
 
-def _from_arrow(frame: Frame, report: ConversionCallback, digits: int | None) -> Iterator[dict[str, Any]]:
+def _from_arrow(
+    frame: Frame, report: ConversionCallback, digits: int | None, lossless: bool
+) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
+    # These columns are left to the client's encoder.
+    times = [field.name for field in reader.schema if lossless and _TIME_TYPE.search(str(field.type))]
     for batch in reader:
         for start in range(0, batch.num_rows, CHUNK_ROWS):
-            yield from batch_to_documents(pyarrow, batch.slice(start, CHUNK_ROWS), report, digits=digits)
+            chunk = batch.slice(start, CHUNK_ROWS)
+            if not times:
+                yield from batch_to_documents(pyarrow, chunk, report, digits=digits)
+                continue
+            others = chunk.drop_columns(times)
+            rest = iter(batch_to_documents(pyarrow, others, report, digits=digits) if others.num_columns else ())
+            for row in chunk.select(times).to_pylist():
+                yield {name: value for name, value in row.items() if value is not None} | next(rest, dict[str, Any]())
 
 
-def _from_pandas(frame: Any, report: ConversionCallback, digits: int | None) -> Iterator[dict[str, Any]]:
+def _from_pandas(
+    frame: Any, report: ConversionCallback, digits: int | None, lossless: bool
+) -> Iterator[dict[str, Any]]:
     """Convert directly rather than through Arrow, which rejects mixed-type columns."""
     na = load("pandas").NA
     if any(name is not None for name in frame.index.names):
@@ -62,12 +78,13 @@ def _from_pandas(frame: Any, report: ConversionCallback, digits: int | None) -> 
         """Convert a value, leaving fixed-width datetimes to the client's encoder."""
         if digits is None:
             return to_json_value(value, report)
-        value = as_builtin(value, keep_nanoseconds=digits > 6)
+        value = as_builtin(value, keep_nanoseconds=lossless or digits > 6)
         if is_object(value):
             return {name: convert(member) for name, member in value.items()}
         if is_list(value):
             return [convert(member) for member in value]
-        return value if isinstance(value, datetime) else to_json_value(value, report)
+        is_left = isinstance(value, (datetime, time, timedelta) if lossless else datetime)
+        return value if is_left else to_json_value(value, report)
 
     for start in range(0, len(frame), CHUNK_ROWS):
         for row in frame.iloc[start : start + CHUNK_ROWS].to_dict("records"):

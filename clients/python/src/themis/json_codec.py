@@ -10,7 +10,7 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Callable, Mapping, Sequence
-from datetime import datetime
+from datetime import datetime, time, timedelta
 from decimal import Decimal
 from functools import cache, partial
 from math import isfinite
@@ -22,6 +22,7 @@ from themis.arrays import as_builtin
 from themis.errors import EncodingError
 from themis.exact_float import ExactFloat
 from themis.formats import ValueFormats, sortable_text, sorts_wrongly, warn_of_order
+from themis.precise_times import encode_time
 from themis.pydantic_models import dump_model, is_model, pydantic_value
 from themis.standard_types import RealDateTypes, to_base_type
 from themis.typed_decoding import decoder_of
@@ -64,13 +65,16 @@ FloatHook: TypeAlias = Callable[[str], Any] | None
 
 
 def _encode_other(formats: ValueFormats, value: Any) -> Any:
+    if formats.lossless and isinstance(value, _TIMES):
+        return encode_time(value)
     if isinstance(value, RealDateTypes.DATETIME):
         return _of_subclass(value, formats)
     if isinstance(value, ExactFloat):
         return msgspec.Raw(repr(value))
     if hasattr(value, "model_dump"):
         return dump_model(value) if is_model(value) else value.model_dump(by_alias=True)
-    if (builtin := as_builtin(value, keep_nanoseconds=formats.datetimes != "milliseconds")) is not value:
+    keep_nanoseconds = formats.lossless or formats.datetimes != "milliseconds"
+    if (builtin := as_builtin(value, keep_nanoseconds=keep_nanoseconds)) is not value:
         return builtin
     if (builtin := pydantic_value(value)) is not value:
         return builtin
@@ -100,11 +104,14 @@ _ENCODING_ERRORS: Final = (NotImplementedError, TypeError, ValueError, OverflowE
 _VERBATIM: Final[frozenset[type]] = frozenset({str, int, bool, type(None), msgspec.Raw})
 _FLOATS: Final[frozenset[type]] = frozenset({float})
 _LONG_LIST_ITEMS: Final = 16
+_TIMES: Final = (RealDateTypes.DATETIME, time, timedelta)
+_TIME_OR_DURATION: Final = re.compile(rb'"(?:\d\d:|-?P[T\d])')
 _ANY_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d")
 _UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
 # A regular expression that begins with a character class is several times slower than a translation and a search.
 _NUMBER_SHAPE: Final = bytes.maketrans(b"123456789,[-", b"000000000:::")
 _LONG_INTEGER: Final = b":" + b"0" * 19
+_STRING_OR_LONG_INTEGER: Final = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[:,\[](-?\d{19,}+)(?![.eE])')
 _DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
 _UNQUOTED_NAME: Final = b"0:"
 """msgspec writes a Decimal as a number even where it names a member."""
@@ -149,6 +156,8 @@ class _Normalizer(msgspec.Struct, gc=False):
     def _convert(self, value: Any) -> Any:
         kind: object = type(value)  # pyright: ignore[reportUnknownVariableType]
         formats = self.formats
+        if formats.lossless and kind in _TIMES:
+            return encode_time(value)
         if kind is RealDateTypes.DATETIME:
             if digits := formats.fraction_digits:
                 return sortable_text(value, digits)
@@ -188,6 +197,8 @@ def _may_need_normalizing(encoded: bytes, formats: ValueFormats) -> bool:
     times = _UNSORTABLE_TIME if formats.datetimes is None else _ANY_TIME
     if b"null" in encoded or (formats.datetimes != "original" and times.search(encoded)) or _PARTS_OF_URN in encoded:
         return True
+    if formats.lossless and _TIME_OR_DURATION.search(encoded):
+        return True
     return formats.decimals != "text" and (
         b"NaN" in encoded
         or b"Infinity" in encoded
@@ -205,6 +216,8 @@ def encode_document(document: Document, what: str = "the document", *, formats: 
         encoded = encoder.encode(document)
         if _may_need_normalizing(encoded, formats) and (value := normalizer.normalize(document)) is not document:
             encoded = encoder.encode(value)
+        if formats.lossless and _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE):
+            _check_integers(encoded)
         if normalizer.has_objects and _PARTS_OF_URN in encoded:
             encoded = encoder.encode(normalizer.normalize(_with_urns_as_strings(document)))
     except _ENCODING_ERRORS as error:
@@ -215,6 +228,12 @@ def encode_document(document: Document, what: str = "the document", *, formats: 
     if normalizer.has_unsortable_time:
         warn_of_order()
     return encoded
+
+
+def _check_integers(encoded: bytes) -> None:
+    for digits in _STRING_OR_LONG_INTEGER.findall(encoded):
+        if digits and not -(2**63) <= int(digits) < 2**64:
+            raise ValueError(f"the integer {digits.decode():.80} needs more than 64 bits: use a Decimal or a string")
 
 
 def encode_request(body: msgspec.Struct) -> bytes:
@@ -276,6 +295,7 @@ def _with_urns_as_strings(value: Any) -> Any:
 
 def _builtins(value: Any, formats: ValueFormats) -> Any:
     """A value as dicts, lists, tuples and scalars, with its datetimes and decimals as they are."""
+    times = _TIMES if formats.lossless else (RealDateTypes.DATETIME,)
     return msgspec.to_builtins(
-        value, builtin_types=(RealDateTypes.DATETIME, Decimal, msgspec.Raw), enc_hook=partial(_encode_other, formats)
+        value, builtin_types=(*times, Decimal, msgspec.Raw), enc_hook=partial(_encode_other, formats)
     )

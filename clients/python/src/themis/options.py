@@ -157,6 +157,8 @@ class Options:
     query_idempotency_key: str | None = None
     formats: ValueFormats = field(default_factory=ValueFormats)
     has_default_timeout: bool = False
+    has_default_budget: bool = False
+    retries_write_queries: bool = False
     fill_keys: bool | None = None
     array_matching: ArrayMatching | None = None
 

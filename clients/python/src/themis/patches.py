@@ -15,54 +15,49 @@ import msgspec
 from themis import entities
 from themis.calls import timeout_of
 from themis.core import Call, Core, Reply, perform
-from themis.document_queries import DocumentQueries, ServerTooOld
-from themis.documents import stored_fields
+from themis.document_queries import DocumentQueries, ServerTooOld, UpdateOperators
 from themis.entities import EntityRef, IfMatch, WriteResult
 from themis.errors import PreconditionFailed
 from themis.flow import Flow, Sleep
-from themis.json_codec import Document, decode_document, encode_document
+from themis.json_codec import Document, decode_document
 from themis.keys import Address, resolve_address
-from themis.merge_patch import apply_patch
+from themis.model_patch import ModelPatch
 from themis.options import IdempotencyKey
-from themis.pydantic_models import dump_model, is_model
+from themis.pydantic_models import is_model
 from themis.transaction_buffer import local_error
 
-__all__ = ["has_null", "patch"]
+__all__ = ["patch"]
 
 
 def patch(
     core: Core,
     where: EntityRef,
-    changes: Document,
+    changes: Document | ModelPatch,
     if_match: IfMatch | None,
     idempotency_key: IdempotencyKey,
     timeout_s: float | None,
 ) -> Flow[WriteResult]:
     """Merge changes into an existing entity."""
-    if not is_model(changes):
+    if not isinstance(changes, ModelPatch) and not is_model(changes):
         return (yield from entities.patch(core, where, changes, if_match, idempotency_key, timeout_s))
     if not isinstance(where, Address):
         where, timeout_s = yield from resolve_address(core, where, timeout_s)
-    formats = core.options.formats
-    encoded = stored_fields(encode_document(dump_model(changes, only_set=True), formats=formats))
-    members = decode_document(encoded, msgspec.Raw)
-    if not has_null(members):
+    whole = changes if isinstance(changes, ModelPatch) else ModelPatch.of(changes, core.options.formats)
+    if (encoded := whole.as_merge_patch()) is not None:
         return (yield from entities.patch(core, where, msgspec.Raw(encoded), if_match, idempotency_key, timeout_s))
+    members = decode_document(whole.values, msgspec.Raw)
     core = core.with_options(timeout_s=timeout_of(core, timeout_s))
     versions = [] if if_match is None else entities.versions_of(if_match, "if_match")
     if len(versions) <= 1 and _has_only_paths(members):
+        unset = [path for path, _ in _leaves(whole.removals, "")]
+        operators = UpdateOperators(set=dict(_leaves(members, "")), unset=unset or None)
         with suppress(ServerTooOld):
-            return (yield from _update(core, where, members, versions or None, idempotency_key))
-    return (yield from _compare_and_set(core, where, encoded, versions, idempotency_key))
-
-
-def has_null(value: Any) -> bool:
-    """Whether a merge patch would remove an attribute."""
-    return any(map(has_null, value.values())) if value.__class__ is dict else value is None
+            return (yield from _update(core, where, operators, versions or None, idempotency_key))
+    return (yield from _compare_and_set(core, where, whole, versions, idempotency_key))
 
 
 def _update(
-    core: Core, where: Address, members: dict[str, Any], if_match: IfMatch | None, key: IdempotencyKey
+    core: Core, where: Address, operators: UpdateOperators, if_match: IfMatch | None, key: IdempotencyKey
 ) -> Flow[WriteResult]:
     is_replay = False
 
@@ -80,12 +75,12 @@ def _update(
         return reply
 
     queries = DocumentQueries(core, where.urn.namespace, where.urn.collection, idempotency_key=key, send=send)
-    document = yield from queries.update(where, {"set": dict(_leaves(members, ""))}, if_match, upsert=False)
+    document = yield from queries.update(where, operators, if_match, upsert=False)
     return WriteResult(where.urn, int(document["_rev"]), False, is_replay, where.name or None)
 
 
 def _compare_and_set(
-    core: Core, where: Address, changes: bytes, versions: list[int], key: IdempotencyKey
+    core: Core, where: Address, changes: ModelPatch, versions: list[int], key: IdempotencyKey
 ) -> Flow[WriteResult]:
     deadline = core.clock() + core.options.timeout_s
     while True:
@@ -95,7 +90,7 @@ def _compare_and_set(
         if versions and version not in versions:
             detail = f"{where.label} has none of the versions {versions}."
             raise local_error(412, "precondition_failed", "Precondition failed", detail, version=version)
-        merged = msgspec.Raw(apply_patch(current, changes, keep_null=True))
+        merged = msgspec.Raw(changes.apply(current))
         try:
             return (yield from entities.put(core, where, merged, version, None, key, None))
         except PreconditionFailed:

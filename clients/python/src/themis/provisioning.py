@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Final, cast
 
 import msgspec
 
-from themis._generated.models import Collection, Index, PlacementStatus
+from themis._generated.models import Collection, CollectionCreate, Index, Namespace, NamespaceCreate, PlacementStatus
 from themis.arguments import namespace_of
 from themis.calls import call_operation, timeout_of
 from themis.core import Core
-from themis.errors import AlreadyExists, TimeoutError, api_error
+from themis.errors import AlreadyExists, ModelMismatch, NamespaceNotFound, TimeoutError, api_error
 from themis.flow import Flow, Sleep
 
-__all__ = ["has_expressions", "or_existing", "until_converted", "until_ready"]
+__all__ = ["ensure_collection", "has_expressions", "or_existing", "until_converted", "until_ready"]
 
 _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
@@ -40,6 +41,19 @@ def or_existing(
             raise
     path = {"namespace": namespace_of(core, namespace), "collection": name}
     return (yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began))
+
+
+def ensure_collection(core: Core, name: str, timeout_s: float | None) -> Flow[None]:
+    """Create a collection of documents and its namespace, unless they exist."""
+    path, body = {"namespace": core.options.namespace}, CollectionCreate(name=name, model="document")
+    with suppress(AlreadyExists, ModelMismatch):
+        try:
+            yield from call_operation(core, "createCollection", Collection, timeout_s, path=path, body=body, key=None)
+        except NamespaceNotFound:
+            with suppress(AlreadyExists):
+                namespace = NamespaceCreate(name=core.options.namespace)
+                yield from call_operation(core, "createNamespace", Namespace, timeout_s, body=namespace, key=None)
+            yield from call_operation(core, "createCollection", Collection, timeout_s, path=path, body=body, key=None)
 
 
 def until_ready(

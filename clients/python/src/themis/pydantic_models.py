@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import is_dataclass
 from datetime import time, timedelta
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
 from importlib import import_module
-from typing import Any, Final
+from typing import Any, Final, Literal, get_args, get_origin
 from uuid import UUID
 
 import msgspec
@@ -18,7 +19,17 @@ import msgspec
 from themis.pydantic_schema import DocumentTranslator, needs_translation, stored_names
 from themis.standard_types import RealDateTypes
 
-__all__ = ["ModelDecoder", "dump_model", "is_model", "partial_members", "pydantic_value"]
+__all__ = [
+    "ModelDecoder",
+    "changed_fields",
+    "dump_field",
+    "dump_model",
+    "is_model",
+    "model_with",
+    "obsolete_members",
+    "partial_members",
+    "pydantic_value",
+]
 
 _SCALARS: Final = (str, int, float, type(None), bytes, Decimal, RealDateTypes.DATE, time, timedelta, UUID, Enum)
 _SCALAR_SET: Final[frozenset[type]] = frozenset({*_SCALARS, bool})
@@ -33,9 +44,27 @@ def is_model(value: object) -> bool:
 
 def dump_model(model: Any, *, only_set: bool = False) -> Any:
     """Dump a model under its aliases. Datetimes, decimals and bytes are left for the client's formats."""
-    kind = model.__class__
     include = _included(model) if only_set else True
-    dumped = model.model_dump(by_alias=True, include=None if include is True else include)
+    return _as_stored(model, model.model_dump(by_alias=True, include=None if include is True else include))
+
+
+def dump_field(model: Any, name: str) -> Any:
+    """Like `dump_model`, with only one field. Its value may be of another type, as the bound of a range may."""
+    return _as_stored(model, model.model_dump(by_alias=True, include={name}, warnings=False))
+
+
+def model_with(kind: Any, values: dict[str, Any]) -> Any:
+    """Create a model that has only these fields, without running its validators or default factories."""
+    model = kind.__new__(kind)
+    extra: dict[str, Any] | None = {} if kind.model_config.get("extra") == "allow" else None
+    state = {"__pydantic_fields_set__": set(values), "__pydantic_extra__": extra, "__pydantic_private__": None}
+    for name, value in {"__dict__": values, **state}.items():
+        object.__setattr__(model, name, value)
+    return model
+
+
+def _as_stored(model: Any, dumped: Any) -> Any:
+    kind = model.__class__
     if _has_encoded_bytes(kind):
         dumped = DocumentTranslator(is_reading=False).translate(kind.__pydantic_core_schema__, dumped)
     dumped = _with_json_serializers(dumped, _JsonDump(model), ())
@@ -52,12 +81,56 @@ def partial_members(value: Any) -> dict[str, Any]:
         if value.__pydantic_root_model__:
             return partial_members(value.root)
         aliases = {name: field.serialization_alias for name, field in value.__class__.model_fields.items()}
-        members = {aliases.get(name) or name: getattr(value, name) for name in _changed_fields(value)}
+        members = {
+            aliases.get(name) or name: getattr(value, name)
+            for name in changed_fields(value)
+            if not (_variants(value, name) and is_model(getattr(value, name)))
+        }
     elif value.__class__ is dict:
         members = value
     return {
         str(getattr(name, "value", name)): member for name, member in members.items() if _included(member) is not True
     }
+
+
+def obsolete_members(value: Any) -> dict[str, Any]:
+    """A merge patch that removes, wherever a patch assigns a variant of a union, the fields of the other variants."""
+    removals = {name: inner for name, member in partial_members(value).items() if (inner := obsolete_members(member))}
+    if is_model(value) and not value.__pydantic_root_model__:
+        for name in changed_fields(value):
+            if variants := _variants(value, name):
+                stored = value.__class__.model_fields[name].serialization_alias or name
+                removals[stored] = _other_fields(getattr(value, name), variants)
+    return removals
+
+
+def _variants(model: Any, name: str) -> set[Any]:
+    """The models of a field's type, if it is a union of several."""
+    field = model.__class__.model_fields.get(name)
+    found = set[Any]() if field is None else _models_in(field.annotation, ())
+    return found if len(found) > 1 else set()
+
+
+def _models_in(hint: Any, outer: tuple[Any, ...]) -> set[Any]:
+    if is_model(hint) and isinstance(hint, type):
+        return {hint}
+    inner = [hint.__value__] if hasattr(hint, "__value__") and hint not in outer else get_args(hint)
+    return {model for each in inner for model in _models_in(each, (*outer, hint))}
+
+
+def _other_fields(value: Any, variants: set[Any]) -> dict[str, Any]:
+    if value.__class__ is dict:
+        return {str(name): _other_fields(member, variants) for name, member in value.items()}
+    if not is_model(value):
+        return {}
+    return dict.fromkeys(
+        sorted({name for kind in variants for name in _attributes(kind)} - _attributes(value.__class__))
+    )
+
+
+def _attributes(kind: Any) -> set[str]:
+    computed = {field.alias or name for name, field in kind.model_computed_fields.items()}
+    return {field.serialization_alias or name for name, field in kind.model_fields.items()} | computed
 
 
 def pydantic_value(value: Any) -> Any:
@@ -96,9 +169,16 @@ class ModelDecoder:
 
     def decode(self, body: bytes) -> Any:
         """Decode a stored document. Raises ValueError."""
-        if self._is_plain:
-            return self._validate_json(body)
-        document, translator = _decode_exactly(body), DocumentTranslator(is_reading=True)
+        try:
+            if self._is_plain:
+                return self._validate_json(body)
+            return self._decode(body, DocumentTranslator(is_reading=True))
+        except ValueError:
+            # A strict timedelta rejects seconds. This comes second, because a validator may expect the number.
+            return self._decode(body, DocumentTranslator(is_reading=True, converts_durations=True))
+
+    def _decode(self, body: bytes, translator: DocumentTranslator) -> Any:
+        document = _decode_exactly(body)
         private = {
             name: document.pop(name) for name in self._private if document.__class__ is dict and name in document
         }
@@ -151,13 +231,31 @@ def _with_json_serializers(value: Any, dump: _JsonDump, path: tuple[Any, ...]) -
 
 def _set_fields(model: Any) -> dict[str, Any]:
     """The `include` of a patch. Unlike `exclude_unset` it keeps list items whole, because a patch replaces lists."""
-    names, kind = _changed_fields(model), model.__class__
-    included = {name: _included(getattr(model, name)) for name in names}
-    # Computed from the defaults of a partial model, a value would contradict the stored fields.
-    return included | dict.fromkeys(kind.model_computed_fields if names >= kind.model_fields.keys() else (), True)
+    names, kind = changed_fields(model), model.__class__
+    # A variant of a union is one value, and a tag says which variant this model is.
+    included = {name: bool(_variants(model, name)) or _included(getattr(model, name)) for name in names}
+    for name, field in kind.model_fields.items():
+        if get_origin(field.annotation) is Literal and len(get_args(field.annotation)) == 1:
+            included[name] = True
+    if included.keys() >= kind.model_fields.keys():
+        return included | dict.fromkeys(kind.model_computed_fields, True)
+    for computed in kind.model_computed_fields:
+        # Computed from the defaults of a partial model, a value would contradict the stored fields.
+        with suppress(AttributeError, KeyError, TypeError):
+            if getattr(_without_defaults(model), computed) == getattr(model, computed):
+                included[computed] = True
+    return included
 
 
-def _changed_fields(model: Any) -> set[str]:
+def _without_defaults(model: Any) -> Any:
+    if not is_model(model) or model.__pydantic_root_model__:
+        return model
+    return model_with(
+        model.__class__, {name: _without_defaults(getattr(model, name)) for name in changed_fields(model)}
+    )
+
+
+def changed_fields(model: Any) -> set[str]:
     """The fields that were set, and those whose default was changed in place, which pydantic does not record."""
     names: set[str] = {*model.model_fields_set, *(model.model_extra or ())}
     for name, field in model.__class__.model_fields.items():
@@ -182,8 +280,8 @@ def _differs(value: Any, default: Any) -> bool:
     if is_model(value):
         if not is_model(default):
             default = value.model_construct() if default is None else value.model_validate(default)
-        names = _changed_fields(value)
-        return names != _changed_fields(default) or any(
+        names = changed_fields(value)
+        return names != changed_fields(default) or any(
             _differs(getattr(value, name), getattr(default, name)) for name in names
         )
     return bool(value or default) and bool(value != default)

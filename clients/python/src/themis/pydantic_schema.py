@@ -13,6 +13,7 @@ from typing import Any, Final, TypeAlias
 
 import msgspec
 
+from themis.precise_times import duration_of
 from themis.standard_types import bytes_of_buffer
 
 __all__ = ["CoreSchema", "DocumentTranslator", "needs_translation", "stored_names"]
@@ -35,7 +36,8 @@ class DocumentTranslator:
         needs_python_mode: Whether the result holds values, such as bytes, that pydantic cannot be given as JSON.
     """
 
-    def __init__(self, *, is_reading: bool) -> None:
+    def __init__(self, *, is_reading: bool, converts_durations: bool = False) -> None:
+        self._converts_durations = converts_durations
         self._is_reading = is_reading
         self._definitions: dict[str, CoreSchema] = {}
         self.needs_python_mode = False
@@ -101,6 +103,8 @@ class DocumentTranslator:
     def _read_scalar(self, kind: str, value: Any) -> Any:
         if kind == "json" or (kind == "decimal" and isinstance(value, msgspec.Raw)):
             return value if isinstance(value, str) else msgspec.json.encode(value).decode()
+        if kind == "timedelta" and self._converts_durations and value.__class__ in (int, msgspec.Raw):
+            return duration_of(value)
         if kind == "bytes" and (data := _bytes_of(value)) is not None:
             self.needs_python_mode = True
             return data

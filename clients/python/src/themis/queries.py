@@ -1,8 +1,8 @@
 """AQL queries, as flows: run, fetch further rows, close and explain.
 
 A read-only query may be retried if its response is lost. A query that may write is never resent once it may have
-arrived, because there is no way to know how much of it was executed. A script is atomic and has an idempotency key,
-so it is retried like a commit.
+arrived, unless `retries_write_queries` gives it an idempotency key. A script is atomic and has such a key, so it is
+retried like a commit.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from themis.flow import Flow
 from themis.json_codec import encode_document
 from themis.options import Consistency, ReadOptions
 from themis.query_result import Plan, Rows
+from themis.range_filters import check_parameters
 from themis.session import HEADER
 from themis.transport.message import Endpoint
 
@@ -156,8 +157,9 @@ class CursorReader:
     def _first(self, began: float | None) -> Flow[QueryResult]:
         core, writes = self._core, self._send is None and may_write(self._text)
         call = _call(core, _RUN if writes else _RUN_READ_ONLY, self._text, self._params, began, writes=writes)
-        # Even with a key the query is not resent: release 0.3 ignores the key.
-        call.headers.update(key_header(core, core.options.query_idempotency_key or False))
+        key = core.options.query_idempotency_key
+        if key is not None or (writes and core.options.retries_write_queries):
+            call.headers.update(key_header(core, key))
         return self._fetch(call, self._send)
 
     def _next(self, after: int, began: float | None) -> Flow[QueryResult]:
@@ -229,6 +231,7 @@ def read_level(core: Core, read: ReadOptions, headers: dict[str, str]) -> tuple[
 
 
 def _body(core: Core, text: str, params: Mapping[str, Any], options: QueryOptions | None) -> bytes:
+    check_parameters(core.options.formats, text, params, may_write)
     request = msgspec.structs.replace(core.options.query, query=text, namespace=core.options.namespace, options=options)
     encoded = msgspec.json.encode(request)
     # Encoded separately because parameters accept the same values as documents.

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Iterable, Sequence
-from typing import Any
+from typing import Generic
 
 from themis._generated.models import QueryExtra, QueryPlan, QueryStats
+from themis.document_type import RowT
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
 
@@ -31,7 +32,7 @@ class QueryWarning(UserWarning):
         return f"{self.message} (AQL {self.code})"
 
 
-class Rows(list[Any]):
+class Rows(list[RowT], Generic[RowT]):
     """All rows of a query: a list that also carries warnings and statistics.
 
     Attributes:
@@ -40,7 +41,7 @@ class Rows(list[Any]):
         plan: The plan with per-step measurements, if profiling was requested.
     """
 
-    def __init__(self, rows: Iterable[Any], extra: QueryExtra) -> None:
+    def __init__(self, rows: Iterable[RowT], extra: QueryExtra) -> None:
         super().__init__(rows)
         self.warnings = warnings_of(extra)
         self.stats: QueryStats = extra.stats

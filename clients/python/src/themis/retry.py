@@ -2,7 +2,7 @@
 
 The functions are pure: the clock and the random source are passed in. Three limits apply together: the retry count, the
 call's deadline, and the *retry budget*, which all calls of a client share so that retries cannot multiply the load on a
-struggling cluster.
+struggling cluster. `retry_limiter` says which of them apply to failover.
 
 Backoff uses full jitter (uniform between 0 and an exponentially growing cap), so that clients that failed together do
 not retry together. See "Exponential Backoff And Jitter", AWS Architecture Blog, 2015.
@@ -24,6 +24,15 @@ from themis.errors import ConfigurationError
 __all__ = ["RetryBudget", "RetryPolicy", "parse_retry_after"]
 
 _SHORT_YEAR: Final = re.compile(r"-\d\d ")
+_BACKOFF_BASE_S: Final = 0.05
+_BACKOFF_MAX_S: Final = 2.0
+
+
+class _DefaultRetries(int):
+    """A number of retries that the caller has not chosen."""
+
+
+RETRIES_DEFAULT: Final = _DefaultRetries(3)
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,16 +40,17 @@ class RetryPolicy:
     """The retry count, backoff and per-attempt timeout of a call.
 
     Args:
-        retries_max: Retries after the first attempt. Following a 421 redirect does not count.
+        retries_max: Retries after the first attempt. Following a 421 redirect does not count, nor does failover
+            unless you set this or the backoff.
         backoff_base_s: The first wait is random between 0 and this.
         backoff_max_s: The upper limit of a random wait.
         attempt_timeout_s: The timeout of one attempt, so that a hanging node does not use up the whole call. The last
             attempt may use all the remaining time.
     """
 
-    retries_max: int = 3
-    backoff_base_s: float = 0.05
-    backoff_max_s: float = 2.0
+    retries_max: int = RETRIES_DEFAULT
+    backoff_base_s: float = _BACKOFF_BASE_S
+    backoff_max_s: float = _BACKOFF_MAX_S
     attempt_timeout_s: float = 10.0
 
     def __post_init__(self) -> None:
@@ -51,6 +61,12 @@ class RetryPolicy:
             raise ConfigurationError("backoff_base_s and backoff_max_s must be at least 0 seconds")
         if not self.attempt_timeout_s > 0:
             raise ConfigurationError("attempt_timeout_s must be more than 0 seconds")
+
+    @property
+    def limits_failover(self) -> bool:
+        """Whether `retries_max` also counts failover, because it or the backoff was set."""
+        backoff = self.backoff_base_s, self.backoff_max_s
+        return not isinstance(self.retries_max, _DefaultRetries) or backoff != (_BACKOFF_BASE_S, _BACKOFF_MAX_S)
 
     def wait_s(self, retry: int, retry_after_s: float | None, random: Callable[[], float]) -> float:
         """The wait before retry number `retry` (from 1), never shorter than the server asked for."""

@@ -16,6 +16,7 @@ from typing import Any, Final, Self, TypeAlias
 
 from themis._generated.models import QueryExtra, QueryStats
 from themis.core import Core
+from themis.document_type import RowT
 from themis.errors import ClientClosed, NotFound, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger
@@ -29,6 +30,7 @@ _IDLE_TTL_S: Final = 60
 _RENEWALS_PER_TTL: Final = 3
 _CURSOR_GONE: Final = (ClientClosed, NotFound)
 
+_Decode: TypeAlias = Callable[[Any], Any] | None
 _Run: TypeAlias = Callable[[Flow[Any]], Any]
 _AsyncRun: TypeAlias = Callable[[Flow[Any]], Awaitable[Any]]
 
@@ -36,11 +38,12 @@ _AsyncRun: TypeAlias = Callable[[Flow[Any]], Awaitable[Any]]
 class _Stream:
     """The state shared by the sync and async streams."""
 
-    def __init__(self, core: Core, reader: CursorReader) -> None:
+    def __init__(self, core: Core, reader: CursorReader, decode: _Decode = None) -> None:
         options = core.options.query.options
         ttl_s = options.idle_ttl_s if options is not None and options.idle_ttl_s is not None else _IDLE_TTL_S
         self._renew_after_s = ttl_s / _RENEWALS_PER_TTL
         self._reader = reader
+        self._decode = decode
         self._warnings: list[QueryWarning] = []
         self._stats: QueryStats | None = None
 
@@ -62,24 +65,25 @@ class _Stream:
         return new_warnings
 
 
-class RowStream(_Stream, Iterator[Any]):
+class RowStream(_Stream, Iterator[RowT]):
     """The rows of a query, fetched as they are taken. Also a context manager, which closes it."""
 
-    def __init__(self, core: Core, run: _Run, reader: CursorReader) -> None:
-        super().__init__(core, reader)
+    def __init__(self, core: Core, run: _Run, reader: CursorReader, decode: _Decode = None) -> None:
+        super().__init__(core, reader, decode)
         self._run = run
         self._keep_alive: _KeepAlive | None = None
 
     def __iter__(self) -> Self:
         return self
 
-    def __next__(self) -> Any:
+    def __next__(self) -> RowT:
         reader = self._reader
         while not reader.rows:
             if reader.is_exhausted:
                 raise StopIteration
             emit_warnings(self._note(self._fetch()))
-        return reader.rows.popleft()
+        row: RowT = reader.rows.popleft() if self._decode is None else self._decode(reader.rows.popleft())
+        return row
 
     def _fetch(self) -> QueryExtra:
         if self._keep_alive is not None:
@@ -154,24 +158,25 @@ class _KeepAlive:
             _log_keep_alive_failure(error)
 
 
-class AsyncRowStream(_Stream, AsyncIterator[Any]):
+class AsyncRowStream(_Stream, AsyncIterator[RowT]):
     """The rows of a query, fetched as they are taken. Also an async context manager, which closes it."""
 
-    def __init__(self, core: Core, run: _AsyncRun, reader: CursorReader) -> None:
-        super().__init__(core, reader)
+    def __init__(self, core: Core, run: _AsyncRun, reader: CursorReader, decode: _Decode = None) -> None:
+        super().__init__(core, reader, decode)
         self._run = run
         self._keep_alive: _AsyncKeepAlive | None = None
 
     def __aiter__(self) -> Self:
         return self
 
-    async def __anext__(self) -> Any:
+    async def __anext__(self) -> RowT:
         reader = self._reader
         while not reader.rows:
             if reader.is_exhausted:
                 raise StopAsyncIteration
             emit_warnings(self._note(await self._fetch()))
-        return reader.rows.popleft()
+        row: RowT = reader.rows.popleft() if self._decode is None else self._decode(reader.rows.popleft())
+        return row
 
     async def _fetch(self) -> QueryExtra:
         if self._keep_alive is not None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 import threading
-from collections.abc import Awaitable, Callable, Coroutine, Mapping
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping
 from typing import Any, Final, Protocol, Self, TypeVar, overload
 
 from themis._generated.async_transaction_collection_methods import AsyncTransactionCollectionMethods
@@ -106,6 +106,12 @@ class Transaction(TransactionMethods):
         with self._turn:
             return self._runner(flow)
 
+    def _run_statement(self, flow: Flow[_T]) -> _T:
+        return self._run(flow)
+
+    def _require_awaiting(self, owner: object, methods: Iterable[str]) -> None:
+        """A blocking call has ended when it returns, so only the async twin has anything to track."""
+
     def __enter__(self) -> Self:
         self._attempt.begin()
         return self
@@ -157,8 +163,7 @@ class TransactionStarter(Methods):
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-            raise ConfigurationError("a generator would run after its transaction has ended: return a list instead")
+        reject_generator(function)
         policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
         while True:
             attempt = policy.next_attempt()
@@ -238,6 +243,12 @@ class AsyncTransaction(AsyncTransactionMethods):
     async def _run(self, flow: Flow[_T]) -> _T:
         return await self._scheduler.run(flow)
 
+    async def _run_statement(self, flow: Flow[_T]) -> _T:
+        return await self._scheduler.run(flow, is_statement=True)
+
+    def _require_awaiting(self, owner: object, methods: Iterable[str]) -> None:
+        self._scheduler.track_methods(owner, methods)
+
     async def __aenter__(self) -> Self:
         self._attempt.begin()
         return self
@@ -304,6 +315,12 @@ class AsyncTransactionStarter(AsyncMethods):
             finally:
                 if attempt.holds_token:
                     await self._run(attempt.release())
+
+
+def reject_generator(function: object) -> None:
+    """Raise ConfigurationError if the function of a transaction is a generator."""
+    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+        raise ConfigurationError("a generator would run after its transaction has ended: return a list instead")
 
 
 def _collection_ref(model: Model | None, namespace: str, name: str) -> CollectionRef:

@@ -24,8 +24,9 @@ from themis import batch, entities, queries, transaction_requests
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis.calls import decode_body, key_header
 from themis.core import OPERATION, Call, Core, perform
+from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, UpdateOperators
-from themis.documents import encode_for, split_address, stored_fields
+from themis.documents import encode_for, split_address
 from themis.entities import IfMatch
 from themis.errors import (
     ApiError,
@@ -35,18 +36,17 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
-from themis.fetched_keys import fetched_key
+from themis.fetched_keys import fetched_key, is_changed_copy
 from themis.filters import ArrayMatching
 from themis.flow import Flow
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
-from themis.merge_patch import apply_patch
+from themis.model_patch import ModelPatch
 from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, check_choice
-from themis.patches import has_null
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, primary_key_of
-from themis.pydantic_models import dump_model, is_model
+from themis.pydantic_models import is_model
 from themis.query_result import Rows
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, local_error
 from themis.typed_decoding import decoder_of
@@ -144,7 +144,7 @@ class Attempt:
     def by_filter(
         self,
         collection: CollectionRef,
-        kind: type[Any] | None,
+        kind: type[Any] | DocumentCodec | None,
         operation: Callable[[DocumentQueries], Flow[_T]],
         *,
         writes: bool = False,
@@ -161,7 +161,7 @@ class Attempt:
     def update(
         self,
         collection: CollectionRef,
-        kind: type[Any] | None,
+        kind: type[Any] | DocumentCodec | None,
         key: EntityKey,
         operators: UpdateOperators,
         if_match: IfMatch | None,
@@ -188,7 +188,12 @@ class Attempt:
     # Reading
 
     def get(
-        self, collection: CollectionRef, key: EntityKey, kind: type[_T] | None, *, by_typed_handle: bool = False
+        self,
+        collection: CollectionRef,
+        key: EntityKey,
+        kind: type[_T] | DocumentCodec | None,
+        *,
+        by_typed_handle: bool = False,
     ) -> Flow[dict[str, Any] | _T | None]:
         """A new copy of the document; None if there is none."""
         with self._call():
@@ -203,7 +208,7 @@ class Attempt:
             return (yield from self._document(where)) is not None
 
     def batch_get(
-        self, collection: CollectionRef, given: Sequence[EntityKey], kind: type[Any] | None = None
+        self, collection: CollectionRef, given: Sequence[EntityKey], kind: type[Any] | DocumentCodec | None = None
     ) -> Flow[list[Any]]:
         """The documents in input order. Those not yet known are read as one batch."""
         with self._call():
@@ -221,8 +226,8 @@ class Attempt:
         data: Document,
         if_match: IfMatch | None,
         if_none_match: Literal["*"] | None,
-    ) -> Flow[None]:
-        """Buffer a put."""
+    ) -> Flow[str]:
+        """Buffer a put, and return the key."""
         if if_none_match not in (None, "*"):
             raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
         with self._call(writes=True):
@@ -233,42 +238,47 @@ class Attempt:
                 raise self._precondition_failed(where, "already exists")
             yield from self._validate_patch(where)
             self._buffer.put(where, document)
+            return where.key
 
-    def insert(self, collection: CollectionRef, data: Document) -> Flow[str]:
-        """Buffer the creation of an entity, and return its key."""
+    def insert(self, collection: CollectionRef, data: Document, *, replaces: bool = False) -> Flow[str]:
+        """Buffer the creation of an entity, and return its key. With `replaces`, the key may be taken."""
         with self._call(writes=True):
             keys, formats = (yield from self._keys(collection)), self.core.options.formats
             where, rest = split_address(data, keys, formats)
             document = encode_document(rest, formats=formats)
-            if where is not None and fetched_key(data) is not None and (yield from self._is_taken(where)):
+            if where is not None and is_changed_copy(data, keys.prefix) and (yield from self._is_taken(where)):
                 where = None  # a copy
             if where is None and (key := (yield from self._primary_key(collection, document))) is not None:
                 where = keys.address(key)
             if where is None:
                 where = keys.address(uuid4())
+            elif replaces:
+                yield from self._validate_patch(where)
             elif (yield from self._is_taken(where)):
                 raise duplicate_key(self._precondition_failed(where, "already exists"), collection.name, where.key)
             self._buffer.put(where, document)
             return where.key
 
     def patch(
-        self, collection: CollectionRef, key: EntityKey, changes: Document, if_match: IfMatch | None
-    ) -> Flow[None]:
-        """Buffer a patch."""
+        self, collection: CollectionRef, key: EntityKey, changes: Document | ModelPatch, if_match: IfMatch | None
+    ) -> Flow[str]:
+        """Buffer a patch, and return the key."""
         with self._call(writes=True):
             where = yield from self._address(collection, key)
-            if is_model(changes):
-                fields = dump_model(changes, only_set=True)
-                patch = stored_fields(encode_document(fields, formats=self.core.options.formats))
-            else:
-                patch = self._encode(where, changes)
+            if not isinstance(changes, ModelPatch) and is_model(changes):
+                changes = ModelPatch.of(changes, self.core.options.formats)
             yield from self._require_version(where, if_match)
-            stores_null = is_model(changes) and has_null(decode_document(patch))
-            if stores_null and (current := (yield from self._document(where))) is not None:
-                self._buffer.put(where, apply_patch(current, patch, keep_null=True))
-                return
+            patch: bytes | None
+            if not isinstance(changes, ModelPatch):
+                patch = self._encode(where, changes)
+            elif (patch := changes.as_merge_patch()) is None:
+                if (current := (yield from self._document(where))) is not None:
+                    self._buffer.put(where, changes.apply(current))
+                    return where.key
+                patch = changes.values  # the buffer reports that there is nothing to patch
             while not self._buffer.patch(where, patch):
                 yield from self._read(where.urn)
+            return where.key
 
     def delete(self, collection: CollectionRef, key: EntityKey, if_match: IfMatch | None) -> Flow[None]:
         """Buffer a delete."""
@@ -277,6 +287,20 @@ class Attempt:
             yield from self._require_version(where, if_match)
             yield from self._validate_patch(where)
             self._buffer.delete(where)
+
+    def delete_existing(
+        self, collection: CollectionRef, given: Sequence[EntityKey], if_match: IfMatch | None
+    ) -> Flow[int]:
+        """Buffer deletes, and return how many of the entities existed."""
+        with self._call(writes=True):
+            keys = yield from self._keys(collection)
+            wanted = list(map((yield from keys.resolver(self.core, given, None)), given))
+            yield from self._load_all(wanted)
+            existing = {where.urn for where in wanted if self._buffer.document(where) is not None}
+            for where in wanted:
+                yield from self._require_version(where, if_match)
+                self._buffer.delete(where)
+            return len(existing)
 
     # Ending
 
@@ -426,14 +450,19 @@ class Attempt:
         return encode_for(data, where, formats)
 
     def _decode(
-        self, source: TransactionBuffer, where: Address, kind: type[_T] | None, fill_keys: bool | None
+        self, source: TransactionBuffer, where: Address, kind: type[_T] | DocumentCodec | None, fill_keys: bool | None
     ) -> dict[str, Any] | _T | None:
         if (document := source.document(where)) is None:
             return None
         if kind is None:
             return decode_document(document, self.core.float_hook)
-        typed: _T = decoder_of(kind).decode_entity(
-            document, where.label, where.key, source.version(where.urn), fill_keys
+        typed: _T
+        if isinstance(kind, DocumentCodec):
+            stored = decode_document(document, kind.reading(self.core).float_hook)
+            typed = kind.decode_entity(stored, where.key, source.version(where.urn))
+            return typed
+        typed = decoder_of(kind).decode_entity(
+            document, where.label, where.urn.prefix.text, where.key, source.version(where.urn), fill_keys
         )
         return typed
 

@@ -9,9 +9,10 @@ from typing import Any, Final, get_args, get_origin, get_type_hints
 import msgspec
 from msgspec import inspect
 
+from themis.declared_fields import declared_fields
 from themis.errors import ConfigurationError, EncodingError
 from themis.fetched_keys import mark_fetched
-from themis.field_aliases import declared_fields
+from themis.precise_times import duration_of
 from themis.pydantic_models import ModelDecoder, is_model
 from themis.standard_types import bytes_of_buffer, from_json_value
 
@@ -44,8 +45,13 @@ class TypedDecoder:
         self._requires_key = "_key" in fields and fields["_key"].is_required
         self._revision_type = int if "_rev" in fields and fields["_rev"].type in (int, int | None) else str
 
-    def decode_entity(self, body: bytes, what: str, key: str, version: int | None, fill_keys: bool | None) -> Any:
-        """Decode a document read by key, and fill its `_key` and `_rev`. `fill_keys` is the client's option."""
+    def decode_entity(
+        self, body: bytes, what: str, prefix: str, key: str, version: int | None, fill_keys: bool | None
+    ) -> Any:
+        """Decode a document read by key, and fill its `_key` and `_rev`.
+
+        `prefix` begins the URNs of its collection, and `fill_keys` is the client's option.
+        """
         filled: dict[str, Any] = {}
         if "_key" in self._names and (fill_keys is not False or self._requires_key):
             filled["_key"] = key
@@ -57,7 +63,7 @@ class TypedDecoder:
         separator = b"" if members.startswith(b"}") else b","
         document = self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what)
         if "_key" in filled and fill_keys is None and not self._requires_key:
-            mark_fetched(document)
+            mark_fetched(document, prefix)
         return document
 
     def decode(self, body: bytes, what: str) -> Any:
@@ -74,6 +80,12 @@ class TypedDecoder:
             row = {**row, "_rev": self._revision_type(revision)}
         return self.decode(msgspec.json.encode(self._declared(row)), f"{collection}/{row['_key']}")
 
+    def convert_row(self, row: Any) -> Any:
+        """Like `convert`, for any row of a query."""
+        if row.__class__ is dict and row.get("_rev"):
+            row = {**row, "_rev": self._revision_type(row["_rev"])}
+        return self.decode(msgspec.json.encode(self.accepted(row)), "a row")
+
     def accepted(self, row: Any) -> Any:
         """Return a query row without the system attributes that the type might reject."""
         return self._declared(row) if row.__class__ is dict and not self._keeps_extras else row
@@ -87,7 +99,7 @@ class TypedDecoder:
         try:
             return self._decoder.decode(body)
         except msgspec.ValidationError:
-            return self._decoder.decode(msgspec.json.encode(_with_bytes(self._info, _decode_exactly(body))))
+            return self._decoder.decode(msgspec.json.encode(_adapted(self._info, _decode_exactly(body))))
 
 
 decoder_of: Final[Callable[[Any], TypedDecoder]] = lru_cache(maxsize=1024)(TypedDecoder)
@@ -128,15 +140,25 @@ def _fields(info: inspect.Type) -> dict[str, inspect.Type]:
     return {field.encode_name: field.type for member in _members(info) for field in getattr(member, "fields", ())}
 
 
-def _with_bytes(info: inspect.Type, value: Any) -> Any:
-    """Convert the JSON of JavaScript's binary types wherever the type expects bytes."""
+def _adapted(info: inspect.Type, value: Any) -> Any:
+    """Convert the JSON of JavaScript's binary types where the type expects bytes, and seconds for a timedelta."""
+    if value.__class__ is dict:
+        tagged = [one for one in _members(info) if getattr(one, "tag_field", None)]
+        info = next((one for one in tagged if value.get(one.tag_field) == one.tag), info)
     if value.__class__ is dict and (fields := _fields(info)):
-        return {name: _with_bytes(fields[name], item) if name in fields else item for name, item in value.items()}
+        return {name: _adapted(fields[name], item) if name in fields else item for name, item in value.items()}
+    if value.__class__ in (int, msgspec.Raw):
+        kinds = {member.__class__ for member in _members(info)}
+        is_duration = inspect.TimeDeltaType in kinds and kinds.isdisjoint((inspect.IntType, inspect.FloatType))
+        return duration_of(value) if is_duration else value
     for member in _members(info):
+        items = getattr(member, "item_types", None) or [field.type for field in getattr(member, "fields", ())]
+        if items and value.__class__ is list and len(items) == len(value):  # a tuple
+            return list(map(_adapted, items, value))
         if isinstance(member, inspect.CollectionType) and value.__class__ is list:
-            return [_with_bytes(member.item_type, item) for item in value]
+            return [_adapted(member.item_type, item) for item in value]
         if isinstance(member, inspect.DictType) and value.__class__ is dict:
-            return {name: _with_bytes(member.value_type, item) for name, item in value.items()}
+            return {name: _adapted(member.value_type, item) for name, item in value.items()}
         if (
             isinstance(member, inspect.BytesType | inspect.ByteArrayType)
             and (data := bytes_of_buffer(value)) is not None

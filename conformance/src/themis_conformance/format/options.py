@@ -35,6 +35,7 @@ _OPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "exact_integers": (),
     "record_hooks": (),
     "failing_hooks": (),
+    "busy_thread_pool": (),
 }
 
 _FEATURES: Final = {
@@ -50,6 +51,7 @@ _FEATURES: Final = {
     "tls": "tls",
     "record_hooks": "hooks",
     "failing_hooks": "hooks",
+    "busy_thread_pool": "concurrency",
 }
 
 

@@ -42,7 +42,7 @@ def check_names(case: StepCase, raw: dict[str, Any], *, saved: set[str], nodes: 
 
     check(case.clients, "client")
     for step, written in zip(case.steps, raw["steps"], strict=True):
-        check(written, step.path, copies=step.kind == "call" and step.repeat != 1)
+        check(written, step.path, copies=step.repeat != 1 or step.acknowledged is not None)
         known |= set(step.save)
         if step.kind == "create_client":
             clients.add(step.subject)

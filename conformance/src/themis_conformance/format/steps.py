@@ -101,14 +101,20 @@ def _args(fields: Fields) -> Any:
     return args
 
 
-def _call(fields: Fields) -> Step:
-    outcome, expected = _outcome(fields, needed=True)
+def _repeat(fields: Fields) -> int:
     repeat = fields.take("repeat", 1)
     if isinstance(repeat, bool) or not (isinstance(repeat, int) and 1 <= repeat <= 10_000):
         raise CaseFormatError(f"expected an integer of at least 1, not {repeat!r}", fields.at("repeat"))
-    save, parallel = _save(fields), fields.flag("parallel")
-    if repeat > 1 and save:
+    if repeat > 1 and "save" in fields:
         raise CaseFormatError("`save` cannot be combined with `repeat`", fields.at("save"))
+    return repeat
+
+
+def _call(fields: Fields) -> Step:
+    outcome, expected = _outcome(fields, needed=True)
+    if "acknowledged" in fields and "repeat" in fields:
+        raise CaseFormatError("`acknowledged` cannot be combined with `repeat`", fields.at("repeat"))
+    repeat, save, parallel = _repeat(fields), _save(fields), fields.flag("parallel")
     return Step(
         fields.path,
         "call",
@@ -121,11 +127,13 @@ def _call(fields: Fields) -> Step:
         save,
         repeat=repeat,
         parallel=parallel,
+        acknowledged=fields.text("acknowledged"),
     )
 
 
 def _start(fields: Fields) -> Step:
     outcome, expected = _outcome(fields, needed=False)
+    repeat = _repeat(fields)
     return Step(
         fields.path,
         "start",
@@ -137,6 +145,8 @@ def _start(fields: Fields) -> Step:
         _took(fields),
         _save(fields),
         ref=fields.need_text("ref"),
+        repeat=repeat,
+        may_fail=fields.text("may_fail"),
     )
 
 
@@ -322,6 +332,7 @@ _READERS: Final[dict[str, Callable[[Fields], Step]]] = {
 def _check_references(steps: tuple[Step, ...]) -> None:
     """Check that each started call has one expectation and that iterators are opened before use."""
     started: dict[str, Step] = {}
+    awaited: set[str] = set()
     iterators: set[str] = set()
     for step in steps:
         if step.kind == "start":
@@ -333,8 +344,11 @@ def _check_references(steps: tuple[Step, ...]) -> None:
                 raise CaseFormatError(f"{step.ref!r} was not started, or has been waited for", step.path)
             if step.kind == "wait":
                 first = started.pop(step.ref)
+                awaited.add(step.ref)
                 if bool(step.outcome) == bool(first.outcome):
                     raise CaseFormatError(f"{step.ref!r} needs one expectation: where it starts, or here", step.path)
+        elif step.acknowledged is not None and step.acknowledged not in awaited:
+            raise CaseFormatError(f"{step.acknowledged!r} has not been waited for", step.path)
         elif step.kind in ("iterate", "changes", "stream"):
             iterators.add(step.ref)
         elif step.kind in ("next", "drain", "close_iterator") and step.ref not in iterators:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
@@ -26,6 +26,7 @@ __all__ = ["StepRunner"]
 
 # The polling interval of `until` steps.
 _PAUSE_S: Final = 0.01
+_FAILURES_SHOWN: Final = 3
 
 
 @dataclass
@@ -47,7 +48,8 @@ class StepRunner:
 
     def __init__(self, env: CaseEnvironment) -> None:
         self._stage = env
-        self._started: dict[str, _PendingCall] = {}
+        self._started: dict[str, list[_PendingCall]] = {}
+        self._acknowledged: dict[str, list[int]] = {}
         self._streams: set[str] = set()
         self._handlers: dict[str, Callable[[Step], Awaitable[None]]] = {
             "call": self._call,
@@ -75,9 +77,8 @@ class StepRunner:
 
     async def finish(self) -> None:
         """Wait for started calls that no step has waited for."""
-        for ref in list(self._started):
-            started = self._started.pop(ref)
-            await self._check_pending(started, started.step)
+        for calls in list(self._started.values()):
+            await self._wait(calls[0].step)
 
     # Calls
 
@@ -122,33 +123,50 @@ class StepRunner:
                 raise CaseFailed(*failures)
 
     async def _call(self, step: Step) -> None:
-        if step.repeat == 1:
-            await self._check_pending(await self._send(step), step)
-            return
-        assert isinstance(step.repeat, int)
+        indexes = _indexes(step) if step.acknowledged is None else self._acknowledged[step.acknowledged]
         if step.parallel:
-            started = [await self._send(step, index) for index in range(step.repeat)]
-            for index, one in enumerate(started):
+            started = [await self._send(step, index) for index in indexes]
+            for index, one in zip(indexes, started, strict=True):
                 await self._check_pending(one, step, index)
             return
-        for index in range(step.repeat):
+        for index in indexes:
             await self._check_pending(await self._send(step, index), step, index)
 
     async def _start(self, step: Step) -> None:
-        self._started[step.ref] = await self._send(step)
+        self._started[step.ref] = [await self._send(step, index) for index in _indexes(step)]
 
     async def _wait(self, step: Step) -> None:
-        started = self._started.pop(step.ref)
+        calls = self._started.pop(step.ref)
+        failed: list[CaseFailed] = []
+        for index, started in zip(_indexes(calls[0].step), calls, strict=True):
+            try:
+                await self._wait_for(started, step, index)
+            except CaseFailed as failure:
+                if index is None:
+                    raise
+                failed.append(failure)
+        if failed:
+            shown = [line for failure in failed[:_FAILURES_SHOWN] for line in failure.failures]
+            raise CaseFailed(f"{step.path}: {len(failed)} of {len(calls)} calls failed", *shown)
+        self._acknowledged[step.ref] = [index for index, call in enumerate(calls) if "value" in call.future.result()]
+
+    async def _wait_for(self, started: _PendingCall, step: Step, index: int | None) -> None:
+        reply = await started.future
+        if started.step.may_fail is not None and reply.get("error", {}).get("kind") == started.step.may_fail:
+            self._stage.note(reply)
+            return
         checked = step if step.outcome else started.step
-        reply = await self._check_pending(started, checked)
+        await self._check_pending(started, checked, index)
         if checked is not step:
             self._check_duration(step, started.ended - started.began, step.path)
             self._stage.variables.saved.update(saved_values(step.save, reply, step.path))
 
     async def _cancel(self, step: Step) -> None:
-        reply = await self._stage.adapter.ask("cancel", call=self._started[step.ref].command_id)
-        self._stage.note(reply)
-        value_of(reply, step.path)
+        sent = [self._stage.adapter.send("cancel", call=call.command_id) for call in self._started[step.ref]]
+        for _, future in sent:
+            reply = await future
+            self._stage.note(reply)
+            value_of(reply, step.path)
 
     # Iterators
 
@@ -313,6 +331,12 @@ class StepRunner:
         except CaseFailed as failed:
             return failed.failures
         return []
+
+
+def _indexes(step: Step) -> Sequence[int | None]:
+    """Return `${i}` for each call of a step."""
+    assert isinstance(step.repeat, int)
+    return [None] if step.repeat == 1 else range(step.repeat)
 
 
 def _in_order(expected: Any, actual: Any, path: str) -> list[str]:

@@ -13,7 +13,7 @@ from langchain_core.documents import Document
 from langchain_core.prompts import BasePromptTemplate, PromptTemplate
 
 from langchain_themisdb.keys import key_of_id
-from themis import AlreadyExists, ThemisClient
+from themis import AlreadyExists, Database, ThemisClient
 
 __all__ = ["ThemisGraph"]
 
@@ -44,13 +44,13 @@ class ThemisGraph(GraphStore):
     Nodes are identified by ID. Nodes with the same ID are merged, and the later value of a property wins.
 
     Args:
-        client: The client, which the store does not close. By default it connects to THEMIS_URL, else
-            `http://127.0.0.1:8080`.
+        client: The result of `themis.connect`, or a client, which the store does not close. By default it connects to
+            THEMIS_URL, else `http://127.0.0.1:8080`.
         name: The prefix of the collections `{name}_nodes` and `{name}_relations`, which are created if missing.
     """
 
-    def __init__(self, *, client: ThemisClient | None = None, name: str = "langchain") -> None:
-        self._client = client or ThemisClient()
+    def __init__(self, *, client: Database | ThemisClient | None = None, name: str = "langchain") -> None:
+        self._client = client.client if isinstance(client, Database) else client or ThemisClient()
         self.nodes, self.relations = f"{name}_nodes", f"{name}_relations"
         with suppress(AlreadyExists):
             self._client.create_collection(self.nodes, "document")

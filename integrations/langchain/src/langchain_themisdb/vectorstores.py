@@ -16,7 +16,7 @@ from langchain_core.vectorstores.utils import maximal_marginal_relevance
 
 from langchain_themisdb.filters import Condition
 from langchain_themisdb.keys import key_of_id
-from themis import AlreadyExists, QueryError, ThemisClient
+from themis import AlreadyExists, Database, QueryError, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
 
@@ -39,16 +39,16 @@ class ThemisVectorStore(VectorStore):
 
     Args:
         embedding: The embedding model.
-        client: The client, which also serves the async methods and which the store does not close. By default it
-            connects to THEMIS_URL, else `http://127.0.0.1:8080`.
+        client: The result of `themis.connect`, or a client, which also serves the async methods and which the store
+            does not close. By default it connects to THEMIS_URL, else `http://127.0.0.1:8080`.
         collection: The collection, of model vector; created if missing.
     """
 
     def __init__(
-        self, embedding: Embeddings, *, client: ThemisClient | None = None, collection: str = "langchain"
+        self, embedding: Embeddings, *, client: Database | ThemisClient | None = None, collection: str = "langchain"
     ) -> None:
         self._embedding = embedding
-        self._client = client or ThemisClient()
+        self._client = client.client if isinstance(client, Database) else client or ThemisClient()
         self._collection = self._client.collection(collection, model="vector")
         with suppress(AlreadyExists):
             self._client.create_collection(collection, "vector")
@@ -264,7 +264,7 @@ class ThemisVectorStore(VectorStore):
         metadatas: list[dict[str, Any]] | None = None,
         *,
         ids: list[str] | None = None,
-        client: ThemisClient | None = None,
+        client: Database | ThemisClient | None = None,
         collection: str = "langchain",
         **kwargs: Any,
     ) -> Self:

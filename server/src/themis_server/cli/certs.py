@@ -45,22 +45,22 @@ ThemisDB at {url}, from the folder with these files:
 
 Python
 
-    from themis import ThemisClient, TlsOptions
+    import themis
 
-    tls = TlsOptions(ca_file="ca.pem", cert_file="client.pem", key_file="client-key.pem")
-    db = ThemisClient(["{url}"], tls=tls)
+    tls = themis.TlsOptions(ca_file="ca.pem", cert_file="client.pem", key_file="client-key.pem")
+    db = themis.connect("{url}", tls=tls)
 
 JavaScript
 
-    import {{ ThemisClient }} from "themis-js";
+    import {{ connect }} from "themis-js";
 
     const tls = {{ caFile: "ca.pem", certFile: "client.pem", keyFile: "client-key.pem" }};
-    const db = new ThemisClient({{ endpoints: ["{url}"], tls }});
+    const db = connect("{url}", {{ tls }});
 
 Java
 
     var tls = TlsOptions.trusting(Path.of("ca.pem")).withCertificate(Path.of("client.pem"), Path.of("client-key.pem"));
-    var db = ThemisClient.builder().endpoints("{url}").tls(tls).build();
+    var db = Themis.connect("{url}", ConnectOptions.builder().tls(tls).build());
 
 A browser: import client.p12 (passphrase: {passphrase}) as your certificate and ca.pem as an authority for websites.
 """

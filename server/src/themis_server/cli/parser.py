@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.cli import (
+    attach,
     certs,
     configuration,
     encryption,
@@ -45,6 +46,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
     _add_start(commands)
+    _add_attach(commands)
     _add_health(commands)
     _add_config(commands)
     _add_certs(commands)
@@ -64,6 +66,13 @@ def _add_start(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     command = commands.add_parser("start", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     _add_source_flags(command)
     command.set_defaults(verb=start.run)
+
+
+def _add_attach(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    summary = "start or join the node of a directory, print its URL, and use it until standard input has a line or ends"
+    command = commands.add_parser("attach", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
+    command.set_defaults(verb=attach.run)
 
 
 def _add_health(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:

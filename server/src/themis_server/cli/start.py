@@ -6,6 +6,7 @@ import argparse
 import os
 import sys
 
+from themis_server.cli.attach import stop_when_unused
 from themis_server.cli.sources import load_config
 from themis_server.cli.systemd import SUPERVISOR_FD
 from themis_server.config import ConfigError, Node
@@ -32,6 +33,7 @@ def run(arguments: argparse.Namespace) -> int:
             from themis_server.cli import machine
 
             return machine.run(arguments, loaded)
+        stop_when_unused(loaded.config.node.data_path)
         # Importing the node is slow, so configuration errors are reported first.
         from themis_server.main import run as run_node
 

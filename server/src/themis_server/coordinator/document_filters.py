@@ -9,10 +9,11 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.errors import QueryError
 from themis_server.query.filters import parser
 from themis_server.query.filters.aql import BindParameters, filter_clauses
-from themis_server.query.filters.conditions import Comparison, Condition, leaves
+from themis_server.query.filters.conditions import Condition, leaves
 from themis_server.query.filters.elements import ArrayMatching, by_elements
 from themis_server.query.filters.matcher import Matcher
 from themis_server.query.filters.parser import COMPARISONS_MAX, DEPTH_MAX
+from themis_server.query.filters.system_attributes import normalize_system_attributes
 from themis_server.query.store import Collection
 
 __all__ = [
@@ -32,24 +33,12 @@ _ParsedT = TypeVar("_ParsedT")
 
 def parse(where: Mapping[str, Any]) -> list[Condition]:
     """Return the conditions that must all hold."""
-    return _without_numeric_key_ranges(_parsed(parser.parse, where, "/filter"))
+    return _parsed(normalize_system_attributes, _parsed(parser.parse, where, "/filter"), "/filter")
 
 
 def parse_restrictive(where: Mapping[str, Any]) -> list[Condition]:
     """Like `parse`, for a write: also refuse a filter whose conditions seem to have been lost on the way."""
-    return _without_numeric_key_ranges(_parsed(parser.parse_restrictive, where, "/filter"))
-
-
-def _without_numeric_key_ranges(conditions: list[Condition]) -> list[Condition]:
-    """Refuse a range that no key is in, and whose negation would select every document."""
-    for leaf in leaves(conditions):
-        if isinstance(leaf, Comparison) and list(leaf.names) == ["_key"] and leaf.required_type == "number":
-            detail = (
-                f"keys are ordered as strings, so the number {leaf.value} cannot bound _key: "
-                "use $in, a string, or a numeric attribute"
-            )
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/filter")
-    return conditions
+    return _parsed(normalize_system_attributes, _parsed(parser.parse_restrictive, where, "/filter"), "/filter")
 
 
 def parse_path(text: str, pointer: str) -> list[str]:

@@ -22,6 +22,7 @@ from themis_server.query.filters.parser import FilterError, mentions_operator
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeric_text
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import sort_key
+from themis_server.query.values.timestamps import split_instant
 from themis_server.storage import exact_json
 
 PATHS_MAX: Final = 1000
@@ -238,7 +239,10 @@ def _is_less(left: bytes, right: bytes) -> bool:
         return _decimal(left) < _decimal(right)
     if not (left.startswith(b'"') and right.startswith(b'"')):
         raise UpdateOperatorError(f"{_type(left)} cannot be compared with {_type(right)}")
-    return msgspec.json.decode(left, type=str) < msgspec.json.decode(right, type=str)
+    one, other = msgspec.json.decode(left, type=str), msgspec.json.decode(right, type=str)
+    if (time := split_instant(one)) and (other_time := split_instant(other)):
+        return time < other_time
+    return one < other
 
 
 def _minimum(current: bytes, value: bytes) -> bytes:

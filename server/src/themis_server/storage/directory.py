@@ -2,7 +2,8 @@
 
 node.json     identity and format (node.json.partial until the databases exist)
 keyring.json  the data keys of an encrypted node
-lock          held (flock) while a process uses the directory
+lock          held (flock) while a process uses the directory; has the process id and URL of a serving node
+attach/       the locks and the log of `themis-server attach`
 raft/         the Raft log
 data/         the state
 *.watermark.json  how far each of the two is durable

@@ -62,3 +62,10 @@ def test_the_warning_is_given_once_and_names_the_remedy() -> None:
     ((_, detail),) = output.execution.run.warnings
     assert LONG in detail
     assert 'datetimes="milliseconds"' in detail
+
+
+@pytest.mark.parametrize("rest", ["FILTER s.at >= @t RETURN s", "FOR t IN [s.at, @t] SORT t RETURN t"])
+@pytest.mark.parametrize(("fraction", "warns"), [("000000001", True), ("001000001", False)])
+def test_necessary_digits_warn_only_within_one_millisecond(rest, fraction, warns):
+    for store, options in _stores(f"2026-05-04T00:00:00.{fraction}Z", SHORT):
+        assert bool(run_query(f"FOR s IN sales {rest}", store, {"t": SHORT}, **options).warnings) is warns

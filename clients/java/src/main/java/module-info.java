@@ -7,11 +7,13 @@ module dev.themisdb.client {
   requires java.net.http;
   requires static io.opentelemetry.api;
   requires static io.opentelemetry.context;
+  requires static org.junit.jupiter.api;
   requires static transitive org.jspecify;
 
   exports dev.themisdb.client;
   exports dev.themisdb.client.errors;
   exports dev.themisdb.client.generated;
+  exports dev.themisdb.client.generated.admin;
   exports dev.themisdb.client.hooks;
   exports dev.themisdb.client.otel;
   exports dev.themisdb.client.placement;

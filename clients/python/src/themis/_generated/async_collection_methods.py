@@ -94,9 +94,10 @@ class AsyncCollectionMethods(AsyncHandleMethods, Generic[DocumentT]):
 
         Raises DuplicateKey if the key exists.
         """
-        return await self._run(
+        written = await self._run(
             lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
         )
+        return written.key
 
     async def patch(
         self,

@@ -329,4 +329,5 @@ class AsyncEntityMethods(AsyncMethods):
         with a primary key the document's own key is used, and DuplicateKey is raised if it exists.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return await self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))
+        written = await self._run(entities.insert(self._core, keys, data, idempotency_key, timeout))
+        return written.key

@@ -1009,7 +1009,7 @@ class OperationMethods(Methods):
                     "collection": check_name(collection, "collection"),
                 },
                 body=CollectionSchemaChange(
-                    schema=to_json_schema(schema),
+                    schema=to_json_schema(schema, self._core.options.formats),
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,

@@ -2,24 +2,27 @@
 
     pytest_plugins = ["themis.testing.fixtures"]
 
-`themis_db` is a client on an empty database; `themis_node` is the node, with its `url`. If THEMIS_TEST_ENDPOINT is set,
-they use the node at that URL instead of starting one.
+`themis_database` is a `Database` on an empty namespace. `themis_async_database` is the same namespace for asyncio, and
+`themis_db` a `ThemisClient` on another. `themis_node` is the node, with its `url`. If THEMIS_TEST_ENDPOINT is set, they
+use the node at that URL instead of starting one.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
+from importlib import import_module
+from importlib.util import find_spec
 from typing import NamedTuple
 from uuid import uuid4
 
 import pytest
 
-from themis import NamespaceNotFound, ThemisClient
+from themis import AsyncDatabase, Database, NamespaceNotFound, ThemisClient, connect, connect_async
 from themis.testing.node import LocalNode
 
-__all__ = ["themis_db", "themis_node"]
+__all__ = ["themis_async_database", "themis_database", "themis_db", "themis_node"]
 
 
 class _RunningNode(NamedTuple):
@@ -46,3 +49,29 @@ def themis_db(themis_node: LocalNode | _RunningNode) -> Iterator[ThemisClient]:
         yield db
     with ThemisClient(themis_node.url) as db, suppress(NamespaceNotFound):
         db.drop_namespace(namespace, force=True)
+
+
+@pytest.fixture
+def themis_database(themis_node: LocalNode | _RunningNode) -> Iterator[Database]:
+    """A database on a namespace of its own, which is dropped after the test."""
+    namespace = f"test-{uuid4().hex[:12]}"
+    with connect(themis_node.url, namespace=namespace) as db:
+        db.admin.create_namespace(namespace)
+        yield db
+    with connect(themis_node.url) as db, suppress(NamespaceNotFound):  # the test may have closed its own
+        db.admin.drop_namespace(namespace, force=True)
+
+
+# In its strict mode pytest-asyncio runs only its own fixtures, while AnyIO's plugin runs plain ones.
+_async_fixture = pytest.fixture
+if find_spec("pytest_asyncio"):
+    _async_fixture = import_module("pytest_asyncio").fixture
+
+
+@_async_fixture
+async def themis_async_database(
+    themis_node: LocalNode | _RunningNode, themis_database: Database
+) -> AsyncIterator[AsyncDatabase]:
+    """The namespace of `themis_database`, for a test of pytest-asyncio or AnyIO."""
+    async with connect_async(themis_node.url, namespace=themis_database.namespace) as db:
+        yield db

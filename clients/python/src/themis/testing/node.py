@@ -6,7 +6,6 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 import weakref
@@ -15,11 +14,10 @@ from pathlib import Path
 from typing import Final, Self
 
 from themis.errors import ConfigurationError
+from themis.local_server import find_program
 
 __all__ = ["LocalNode"]
 
-_PROGRAM: Final = "themis-server"
-_VARIABLE: Final = "THEMIS_SERVER"
 _START_S: Final = 60.0
 _STOP_S: Final = 30.0
 _POLL_S: Final = 0.02
@@ -43,7 +41,7 @@ class LocalNode:
     url: str
 
     def __init__(self, settings: Mapping[str, object] | None = None) -> None:
-        command = [_program(), "start", "--port", "0", "--log-format", "json", "--log-level", "info"]
+        command = [find_program(), "start", "--port", "0", "--log-format", "json", "--log-level", "info"]
         for name, value in (settings or {}).items():
             command += ["--set", f"{name}={str(value).lower() if isinstance(value, bool) else value}"]
         folder = Path(tempfile.mkdtemp(prefix="themis-node-"))
@@ -78,21 +76,6 @@ class LocalNode:
 
     def __repr__(self) -> str:
         return f"<LocalNode {self.url}>"
-
-
-def _program() -> str:
-    named = os.environ.get(_VARIABLE)
-    if named:
-        found = shutil.which(named)
-        if found is None:
-            raise ConfigurationError(f"{_VARIABLE} is {named!r}, which is not an executable")
-        return found
-    found = shutil.which(_PROGRAM) or shutil.which(_PROGRAM, path=str(Path(sys.executable).parent))
-    if found is None:
-        raise ConfigurationError(
-            f"{_PROGRAM} was not found: install it (`pip install {_PROGRAM}`) or set {_VARIABLE} to its path"
-        )
-    return found
 
 
 def _wait_until_ready(process: subprocess.Popen[bytes], log: Path) -> str:

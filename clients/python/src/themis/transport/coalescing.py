@@ -11,6 +11,7 @@ import os
 import threading
 import time
 from collections import defaultdict
+from functools import partial
 from queue import Empty, SimpleQueue
 
 from themis.cancellation import CancellationToken
@@ -19,12 +20,13 @@ from themis.transport.multiplex import Batch, NodeQueue, Outcome, Part, may_shar
 from themis.transport.sockets import SocketTransport
 from themis.transport.streams import StreamTransport
 from themis.transport.tls import TlsOptions
+from themis.transport.workers import WorkerPool
 
 __all__ = ["CoalescingSocketTransport", "CoalescingStreamTransport"]
 
 
 class CoalescingSocketTransport(SocketTransport):
-    """The `Transport` of `ThemisClient`. A thread of its own runs each batch, so that any caller can leave early.
+    """The `Transport` of `ThemisClient`. A worker thread runs each batch, so that any caller can leave early.
 
     At most `pool_size` calls are in shared requests to a node. Further ones wait for connections of their own.
     """
@@ -37,6 +39,7 @@ class CoalescingSocketTransport(SocketTransport):
     def _reset(self) -> None:
         self._queues_lock = threading.RLock()
         self._queues: dict[str, NodeQueue] = {}
+        self._workers = WorkerPool("themis-multiplex")
         self._queues_pid = os.getpid()
 
     def send(self, request: Request, timeout: float) -> Response:
@@ -58,6 +61,11 @@ class CoalescingSocketTransport(SocketTransport):
         finally:
             with self._queues_lock:
                 queue.in_flight -= 1
+
+    def close(self) -> None:
+        """Close the connections, and end the idle workers."""
+        self._workers.close()
+        super().close()
 
     def _send_shared(self, queue: NodeQueue, request: Request, timeout: float) -> Response | None:
         outcomes: SimpleQueue[Outcome] = SimpleQueue()
@@ -93,7 +101,7 @@ class CoalescingSocketTransport(SocketTransport):
             batches = queue.take()
         for batch in batches:
             try:
-                threading.Thread(target=self._exchange, args=[batch], name="themis-multiplex", daemon=True).start()
+                self._workers.submit(partial(self._exchange, batch))
             except RuntimeError:  # the interpreter is shutting down, or has too many threads
                 batch.settle_rest(None)
 

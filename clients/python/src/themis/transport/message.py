@@ -77,6 +77,7 @@ class Request(msgspec.Struct, frozen=True):
         long_poll: Set if the request waits for changes. It should not take a connection from other requests, and a
             blocking transport should let this token interrupt it.
         outlasts_timeout: A blocking transport may wait beyond the timeout, for as long as the node responds to probes.
+        silence_s: A blocking transport may time out early, once the node has not responded to probes for this long.
     """
 
     method: str
@@ -86,6 +87,12 @@ class Request(msgspec.Struct, frozen=True):
     body: bytes = b""
     long_poll: CancellationToken | None = None
     outlasts_timeout: bool = False
+    silence_s: float | None = None
+
+    @property
+    def is_watched(self) -> bool:
+        """Whether its node should be probed while the response is awaited."""
+        return self.outlasts_timeout or self.silence_s is not None
 
     @property
     def url(self) -> str:

@@ -22,7 +22,7 @@ from themis.cancellation import CancellationToken
 from themis.errors import ClientClosed, ConfigurationError
 from themis.transport.addresses import connect
 from themis.transport.http1 import ResponseParser, request_head
-from themis.transport.liveness import WAIT_S_MAX, LivenessWatch
+from themis.transport.liveness import LivenessWatch, ProbeHistory
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
 from themis.transport.multiplex import Batch
 from themis.transport.tls import TlsOptions
@@ -229,11 +229,13 @@ class SocketTransport:
         """Send one request within `timeout` seconds. Raises TransportFailure."""
         deadline = time.monotonic() + timeout
         head = request_head(request)
-        connection = self._acquire(request, deadline)
+        connection = self._acquire(request, min(deadline, time.monotonic() + (request.silence_s or timeout)))
         reusable = False
         try:
-            if request.outlasts_timeout:
-                receive = partial(self._receive_watched, connection.sock, LivenessWatch(request, timeout))
+            if request.is_watched:
+                receive = partial(
+                    self._receive_watched, connection.sock, LivenessWatch(request, timeout, ProbeHistory())
+                )
                 response, reusable = connection.exchange(request, head, deadline, receive)
             elif request.long_poll is None:
                 response, reusable = connection.exchange(request, head, deadline)
@@ -265,9 +267,8 @@ class SocketTransport:
         return response
 
     def _receive_watched(self, sock: socket.socket, watch: LivenessWatch) -> bytes:
-        deadline = time.monotonic() + WAIT_S_MAX
         while True:
-            _limit(sock, min(deadline, time.monotonic() + watch.interval_s))
+            _limit(sock, min(watch.deadline, time.monotonic() + watch.interval_s))
             with suppress(TimeoutError):
                 return sock.recv(_RECV_BYTES)
             watch.check(self)

@@ -20,7 +20,7 @@ _IN_CHECKPOINT: Final = r"(before[-.][^/]+/)?"
 _READABLE: Final = {
     rf"{_IN_CHECKPOINT}node\.json(\.partial)?": "the identity and format of the node",
     rf"{_IN_CHECKPOINT}keyring\.json(\.partial)?": "the data keys, wrapped by the master key",
-    rf"{_IN_CHECKPOINT}(lock|(raft|data)/(repair(ed)?/[a-z]+/)?LOCK)": "an empty lock file",
+    rf"{_IN_CHECKPOINT}(lock|(raft|data)/(repair(ed)?/[a-z]+/)?LOCK)": "a lock file, with at most a process id and URL",
     rf"{_IN_CHECKPOINT}(raft|data)\.watermark\.json": "how many writes of a database are on disk",
     r"tls(\.partial)?/ca\.pem": "the public certificate of the generated CA",
 }

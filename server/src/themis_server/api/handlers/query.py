@@ -24,6 +24,8 @@ from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.slow_statements import SlowStatement
 from themis_server.gateway import session
+from themis_server.gateway.idempotency_keys import origin_of
+from themis_server.statemachine.record_pools import KeyOrigin
 
 T = TypeVar("T")
 
@@ -73,9 +75,14 @@ class QueryHandlers:
             request = self.parser.parse(raw, token)
         else:
             request = await self.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=token))
-        # No SDK generates a key for a query, so it is the caller's whatever it looks like.
+        # SDKs that do not mark their keys generate none for a query, so an unmarked one is the caller's.
+        origin = KeyOrigin.GENERATED if key and origin_of(key) is KeyOrigin.GENERATED else KeyOrigin.CALLER
         request = msgspec.structs.replace(
-            request, principal=call.principal, idempotency_key=key and str(key), former_key=key and key.former
+            request,
+            principal=call.principal,
+            idempotency_key=key and str(key),
+            former_key=key and key.former,
+            key_origin=origin,
         )
         call.use_for_query(request.namespace)
         return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))

@@ -12,7 +12,7 @@ from themis_server.indexes.secondary.key_encoding import BYTES_MAX
 from themis_server.query.execution.arithmetic_bounds import MAGNITUDE_MAX, solve
 from themis_server.query.values.canonical import canonical_id, canonical_part
 from themis_server.query.values.casts import to_string
-from themis_server.query.values.order import sort_key
+from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex
 from themis_server.query.values.prefixes import case_variants, like_prefix, regex_prefix, successor
 from themis_server.schema.keys import key_spellings
@@ -95,6 +95,9 @@ def _allowed(operator: str, value: Any, warns: bool) -> Sequence[Interval]:
             return _without([value])
         case "NOT IN":
             return _without(value[:INTERVALS_MAX]) if value.__class__ is list else _EVERYTHING
+        case "OUTSIDE":
+            low, high = [Bound(one, is_open=True) for one in value]
+            return [(None, low), (high, None)] if compare(*value) <= 0 else _EVERYTHING
         case "STARTS_WITH":
             prefixes = value if value.__class__ is list else [value]
             if len(prefixes) > INTERVALS_MAX or any([one.__class__ is not str for one in prefixes]):

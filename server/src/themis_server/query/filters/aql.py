@@ -7,6 +7,7 @@ from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.filters.conditions import Condition, ElementMatch, Junction, PathMatch, position_of
+from themis_server.query.filters.instants import by_time
 
 _TEMPLATES: Final = {
     "$has": "{value} IN {field}[*]",
@@ -51,6 +52,7 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     def attribute(names: Sequence[str]) -> str:
         return f"{subject}.{params.bind(names)}" if names else subject
 
+    condition = by_time(condition)
     if isinstance(condition, Junction):
         operands = [_render(operand, subject, params) for operand in condition.operands]
         if condition.operator == "!":
@@ -64,6 +66,8 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     names, sign, operand = condition
     if sign == "$type":
         return _TYPE_TESTS[operand].format(field=attribute(names))
+    if sign == "$outside":
+        return f"!IN_RANGE({attribute(names)}, {params.bind(operand[0])}, {params.bind(operand[1])}, true, true)"
     if sign == "$exists":
         return f"{'' if operand else '!'}HAS({attribute(names[:-1])}, {params.bind(names[-1])})"
     field, value = attribute(names), params.bind(operand)

@@ -19,6 +19,7 @@ from themis_server.query.filters.conditions import (
     member_at,
     position_of,
 )
+from themis_server.query.filters.instants import by_time
 from themis_server.query.planner.lineage import (
     GIVEN,
     STORED,
@@ -65,6 +66,7 @@ class Matcher:
         return self._compile(Junction("&&", conditions), subject)
 
     def _compile(self, condition: Condition, subject: Lineage) -> _Test:
+        condition = by_time(condition)
         if isinstance(condition, Junction):
             tests = [self._compile(operand, subject) for operand in condition.operands]
             combine, negates = any if condition.operator == "||" else all, condition.operator == "!"
@@ -179,6 +181,8 @@ def _passes(found: Any, test: str, operand: Any) -> bool:
             return bool(TYPES[found.__class__] == operand)
         case "$has" | "$all" | "$contains", list():
             return sort_key(operand) in map(sort_key, found)
+        case "$outside", _:
+            return compare(found, operand[0]) < 0 or compare(found, operand[1]) > 0
         case "$size", list():
             return bool(len(found) == operand)
         case "$contains", str():

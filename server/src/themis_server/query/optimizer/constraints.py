@@ -180,8 +180,8 @@ class PredicateAnalyzer:
                 return self._cases(node, self._truth)
             case _ if self._field(node) is not None:
                 return self._compare(node, "NOT IN", FALSY)
-            case Unary("!", Call("IN_RANGE", (value, low, high, _, _))):
-                return self._lossy(self._any([self._relate(value, "<=", low), self._relate(value, ">=", high)]))
+            case Unary("!", Call("IN_RANGE", (value, low, high, *includes))):
+                return self._outside(value, low, high, includes)
             case Unary("!", Call("HAS", (of, Literal(str() as name)))):
                 return self._lossy(self._compare(Attribute(of, name), "==", NULL))
             case Unary("!", operand):
@@ -211,6 +211,12 @@ class PredicateAnalyzer:
             case name, (value,) if name in _TYPES:
                 return self._all([self._compare(value, *bound) for bound in _TYPES[name].items()])
         return self._unknown()
+
+    def _outside(self, subject: Node, low: Node, high: Node, includes: Iterable[Node]) -> Disjunction:
+        is_closed = all([isinstance(one, Literal) and one.value is True for one in includes])
+        if is_closed and self._field(subject) not in (None, *KEY_FIELDS) and self._is_independent(Array((low, high))):
+            return self._compare(subject, "OUTSIDE", Array((low, high)))
+        return self._lossy(self._any([self._relate(subject, "<=", low), self._relate(subject, ">=", high)]))
 
     def _bound(self, subject: Node, operator: str, value: Node, includes: Node) -> Disjunction:
         if isinstance(includes, Literal) and isinstance(includes.value, bool):

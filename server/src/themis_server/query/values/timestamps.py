@@ -1,7 +1,7 @@
 """The warning for a timestamp with nine fractional digits that is compared with one that has three.
 
 Timestamps are strings, and `00.000000000Z` is less than `00.000Z`. The SDKs' `sortable` format has nine digits, and the
-date functions return three.
+date functions return three. `connect` writes nine only where three would lose some, which matters within a millisecond.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
 _TIMESTAMP: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(?:\d{6})?Z?", re.ASCII)
 _MILLISECONDS_END: Final = 23
+_NO_FINER_DIGITS: Final = "000000"
 _SHORT: Final = (23, 24)
 _LONG: Final = (29, 30)
 """The lengths without and with a zone."""
@@ -32,12 +33,25 @@ def other_lengths(value: Any) -> tuple[int, ...]:
     return _LONG if len(value) in _SHORT else _SHORT
 
 
+def split_instant(value: Any) -> tuple[str, str] | None:
+    """Return the text of a timestamp in UTC up to its milliseconds, and six more digits; None for any other value."""
+    if not other_lengths(value) or value[-1] != "Z":
+        return None
+    return value[:_MILLISECONDS_END], value[_MILLISECONDS_END:-1] or _NO_FINER_DIGITS
+
+
 def check_timestamps(run: Run, left: Any, right: Any) -> None:
-    """Warn, once for each query, if two values are timestamps in different formats."""
+    """Warn, once for each query, if two values are timestamps whose formats may make them compare wrongly."""
     if left.__class__ is not str or right.__class__ is not str or len(left) + len(right) not in MIXED_LENGTHS:
         return
-    if other_lengths(left) and other_lengths(right):
-        run.shared(check_timestamps, lambda: _warn(run, *sorted([left, right], key=len)))
+    short, long = (left, right) if len(left) < len(right) else (right, left)
+    shares_millisecond = long[:_MILLISECONDS_END] + "Z" == short
+    if (shares_millisecond or _is_padded(long)) and other_lengths(short) and other_lengths(long):
+        run.shared(check_timestamps, lambda: _warn(run, short, long))
+
+
+def _is_padded(long: str) -> bool:
+    return long.startswith(_NO_FINER_DIGITS, _MILLISECONDS_END)
 
 
 def check_membership(run: Run, value: Any, array: Any) -> None:
@@ -48,10 +62,12 @@ def check_membership(run: Run, value: Any, array: Any) -> None:
 
 
 def check_sort_column(run: Run, sample: Any, values: Iterable[Any]) -> None:
-    """Check the values of a sort key, if a sample of them is a timestamp."""
+    """Check the sorted values of a sort key, if a sample of them is a timestamp."""
     if lengths := other_lengths(sample):
-        others = (value for value in values if value.__class__ is str and len(value) in lengths)
-        check_timestamps(run, sample, next(others, None))
+        column = list(values)
+        for at in [at for at, value in enumerate(column) if value.__class__ is str and len(value) in lengths]:
+            for neighbor in column[max(at - 1, 0) : at + 2]:
+                check_timestamps(run, column[at], neighbor)
 
 
 def counterpart(value: Any) -> str | None:
@@ -70,6 +86,13 @@ def misordered_range(bound: Any) -> tuple[str, str] | None:
 
 
 def _warn(run: Run, short: str, long: str) -> None:
+    if not _is_padded(long):
+        run.warn(
+            Number.INVALID_DATE_VALUE,
+            f'the timestamp "{long}" is later than "{short}" but less as a string; to order the times within a '
+            'millisecond, compare their RTRIM(time, "Z")',
+        )
+        return
     run.warn(
         Number.INVALID_DATE_VALUE,
         f'the timestamp "{long}" has nine fractional digits (datetimes="sortable") and is compared as a string with '

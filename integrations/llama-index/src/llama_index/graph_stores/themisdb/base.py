@@ -22,7 +22,7 @@ from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.nearest import nearest
 
-from themis import AlreadyExists, ThemisClient
+from themis import AlreadyExists, Database, ThemisClient
 
 __all__ = ["ThemisPropertyGraphStore"]
 
@@ -42,8 +42,8 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
     Both can be queried with AQL, including by a retriever in which a language model writes the query.
 
     Args:
-        client: The client, which the store does not close. By default it connects to THEMIS_URL, else
-            `http://127.0.0.1:8080`.
+        client: The result of `themis.connect`, or a client, which the store does not close. By default it connects to
+            THEMIS_URL, else `http://127.0.0.1:8080`.
         name: The prefix of the collections `{name}_nodes` and `{name}_relations`, which are created if missing.
     """
 
@@ -51,8 +51,8 @@ class ThemisPropertyGraphStore(PropertyGraphStore):
     supports_vector_queries = True
     text_to_cypher_template = _AQL
 
-    def __init__(self, *, client: ThemisClient | None = None, name: str = "llamaindex") -> None:
-        self._client = client or ThemisClient()
+    def __init__(self, *, client: Database | ThemisClient | None = None, name: str = "llamaindex") -> None:
+        self._client = client.client if isinstance(client, Database) else client or ThemisClient()
         self.nodes, self.relations = f"{name}_nodes", f"{name}_relations"
         with suppress(AlreadyExists):
             self._client.create_collection(self.nodes, "vector")

@@ -22,7 +22,7 @@ from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.nearest import nearest
 
-from themis import AlreadyExists, ThemisClient
+from themis import AlreadyExists, Database, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
 
@@ -38,8 +38,8 @@ class ThemisVectorStore(BasePydanticVectorStore):
     Each entity has `text`, `metadata` and `embedding`, and can be queried with AQL. All metadata filters are supported.
 
     Args:
-        client: The client, which also serves the async methods and which the store does not close. By default it
-            connects to THEMIS_URL, else `http://127.0.0.1:8080`.
+        client: The result of `themis.connect`, or a client, which also serves the async methods and which the store
+            does not close. By default it connects to THEMIS_URL, else `http://127.0.0.1:8080`.
         collection: The collection, of model vector; created if missing.
     """
 
@@ -47,9 +47,9 @@ class ThemisVectorStore(BasePydanticVectorStore):
     collection: str
     _client: ThemisClient = PrivateAttr()
 
-    def __init__(self, *, client: ThemisClient | None = None, collection: str = "llamaindex") -> None:
+    def __init__(self, *, client: Database | ThemisClient | None = None, collection: str = "llamaindex") -> None:
         super().__init__(collection=collection, stores_text=True)  # type: ignore[call-arg]  # pydantic makes it
-        self._client = client or ThemisClient()
+        self._client = client.client if isinstance(client, Database) else client or ThemisClient()
         with suppress(AlreadyExists):
             self._client.create_collection(collection, "vector")
 

@@ -1,9 +1,11 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.BlockingTasks;
 import dev.themisdb.client.core.ChangeReader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -49,8 +51,12 @@ public final class AsyncChangeFeed implements AutoCloseable {
    * @return empty once the feed has ended
    */
   public CompletableFuture<Optional<Change>> next() {
-    CompletableFuture<Optional<Change>> result = newCancellableResult();
-    deliver(result, Optional.empty(), change -> result.complete(Optional.of(change)));
+    return nextAs(change -> change);
+  }
+
+  <T> CompletableFuture<Optional<T>> nextAs(Function<Change, T> decode) {
+    CompletableFuture<Optional<T>> result = newCancellableResult();
+    deliver(result, Optional.empty(), change -> result.complete(Optional.of(decode.apply(change))));
     return result;
   }
 
@@ -126,6 +132,7 @@ public final class AsyncChangeFeed implements AutoCloseable {
               } else {
                 result.completeExceptionally(error);
               }
-            });
+            },
+            BlockingTasks.THREADS);
   }
 }

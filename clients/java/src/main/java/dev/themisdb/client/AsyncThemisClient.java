@@ -2,6 +2,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.themisdb.client.core.AsyncDriver;
+import dev.themisdb.client.core.CallDefaults;
 import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
@@ -14,8 +15,11 @@ import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,13 +35,14 @@ import java.util.function.Supplier;
  * client.
  *
  * <p>Cancelling or completing a returned future aborts its in-flight requests. Futures complete on
- * the common pool, so run blocking callbacks with the {@code Async} methods of {@link
+ * the SDK's threads, so run blocking callbacks with the {@code Async} methods of {@link
  * CompletableFuture} and your own executor.
  */
 public final class AsyncThemisClient extends AsyncQueryCalls implements AutoCloseable {
 
   private final Core core;
   private final AsyncDriver driver;
+  private final Set<CompletableFuture<?>> started;
 
   /**
    * Creates a client.
@@ -97,6 +102,18 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   private AsyncThemisClient(Options options, Transport transport) {
     this.core = new Core(options);
     this.driver = new AsyncDriver(core, transport);
+    this.started = ConcurrentHashMap.newKeySet();
+  }
+
+  private AsyncThemisClient(AsyncThemisClient shared, CallDefaults defaults) {
+    this.core = new Core(shared.core, defaults);
+    this.driver = shared.driver;
+    this.started = shared.started;
+  }
+
+  /** Returns a client with other defaults on the same connections. */
+  AsyncThemisClient view(CallDefaults defaults) {
+    return new AsyncThemisClient(this, defaults);
   }
 
   /**
@@ -221,7 +238,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   public <T> CompletableFuture<T> runTransaction(
       Function<AsyncTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    return new AsyncTransactionRun<>(this, function, options).begin();
+    return track(new AsyncTransactionRun<>(this, function, options).begin());
   }
 
   /**
@@ -278,8 +295,9 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   }
 
   /**
-   * Stops the background refresh and releases connections. Later calls fail, and in-flight calls
-   * send no further requests. A client with a password first waits up to two seconds to log out.
+   * Stops the background refresh and releases connections. Later calls fail. Requests that are
+   * queued or in flight complete, but are not retried. A client with a password first waits up to
+   * two seconds to log out.
    */
   @Override
   public void close() {
@@ -329,7 +347,25 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
 
   @Override
   <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
-    return driver.run(flow);
+    return track(driver.run(flow));
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
+    started.add(call);
+    var unused = call.whenComplete((value, error) -> started.remove(call));
+    return call;
+  }
+
+  /**
+   * Ends the feeds, and waits up to the timeout for the other calls, which report their own errors.
+   */
+  void awaitStartedCalls() {
+    core.closeFeeds();
+    CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+        .handle((nothing, error) -> true)
+        .completeOnTimeout(false, core.options().timeout().toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   @Override

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 public final class AsyncTransaction extends AsyncTransactionCalls implements AutoCloseable {
 
   private final AsyncThemisClient client;
-  private final TransactionAttempt attempt;
+  final TransactionAttempt attempt;
   private final boolean isExplicit;
   private final Queue<WatchedFuture<?>> calls = new ConcurrentLinkedQueue<>();
 

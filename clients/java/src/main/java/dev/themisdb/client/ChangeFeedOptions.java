@@ -45,14 +45,23 @@ public final class ChangeFeedOptions {
 
   /** Returns a copy with the given namespace. */
   ChangeFeedOptions within(String targetNamespace) {
-    Builder copy = builder().namespace(targetNamespace);
+    return toBuilder().namespace(targetNamespace).build();
+  }
+
+  ChangeFeedOptions withFilter(Map<String, ?> other) {
+    return toBuilder().filter(other).build();
+  }
+
+  private Builder toBuilder() {
+    Builder copy = builder();
+    copy.namespace = namespace;
     copy.since = since;
     copy.types = types;
     copy.keyPrefix = keyPrefix;
     copy.filter = filter;
     copy.follow = follow;
     copy.timeout = timeout;
-    return copy.build();
+    return copy;
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.themisdb.client.core.Json;
 import dev.themisdb.client.core.Locality;
 import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.PasswordLogin;
+import dev.themisdb.client.core.ValueEncoding;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
@@ -39,7 +40,7 @@ public final class ClientBuilder<C> {
   /** The version of this SDK. */
   public static final String SDK_VERSION = "0.7.0";
 
-  private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
+  static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
   private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
 
   private final Function<ClientBuilder<C>, C> factory;
@@ -75,6 +76,8 @@ public final class ClientBuilder<C> {
   private @Nullable DatetimeFormat datetimes;
   private @Nullable Boolean fillKeys;
   private @Nullable Boolean strictReads;
+  private boolean usesValueEncoding;
+  private boolean isLocal;
 
   ClientBuilder(Function<ClientBuilder<C>, C> factory) {
     this.factory = factory;
@@ -142,7 +145,7 @@ public final class ClientBuilder<C> {
   /**
    * Sets the maximum number of retries per call.
    *
-   * @param retries defaults to 3
+   * @param retries defaults to 3, not counting failover, which only the timeout ends
    * @return this builder
    */
   public ClientBuilder<C> maxRetries(int retries) {
@@ -151,7 +154,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets the retry policy, overriding {@link #maxRetries}.
+   * Sets the retry policy, overriding {@link #maxRetries}. Its number of retries includes failover.
    *
    * @param policy the policy
    * @return this builder
@@ -162,7 +165,7 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Limits retries across all calls. Clients may share a budget.
+   * Limits retries across all calls. Clients may share a budget. If set, failover spends it too.
    *
    * @param budget the budget
    * @return this builder
@@ -484,26 +487,37 @@ public final class ClientBuilder<C> {
     return factory.apply(this);
   }
 
+  /** Selects the options of {@link Themis}. A local node gets no token from the environment. */
+  ClientBuilder<C> forConnect(boolean local) {
+    usesValueEncoding = true;
+    isLocal = local;
+    return recommended();
+  }
+
   Options options() {
+    ObjectMapper mapper =
+        usesValueEncoding
+            ? ValueEncoding.mapper(objectMapper)
+            : Datetimes.mapper(objectMapper, datetimes);
     PasswordLogin login =
         user == null && password == null ? null : new PasswordLogin(user, password);
     boolean hasCredentials = token != null || tokenSource != null || login != null;
     return new Options(
-        endpoints == null ? defaultEndpoints(urlVariable()) : parseEndpoints(endpoints),
+        endpoints == null ? defaultEndpoints(urlVariable()) : Checks.endpoints(endpoints),
         namespace,
         timeout,
         hasDefaultTimeout,
         policy(),
-        retryBudget == null ? new RetryBudget() : retryBudget,
+        retryBudget,
         hooks,
-        hasCredentials ? token : defaultToken(System.getenv("THEMIS_TOKEN")),
+        hasCredentials || isLocal ? token : defaultToken(System.getenv("THEMIS_TOKEN")),
         tokenSource,
         login,
         idempotencyKeys,
         refreshInterval,
         userAgentHeader(),
         parallel,
-        new Json(Datetimes.mapper(objectMapper, datetimes), fillKeys, strictReads),
+        new Json(mapper, fillKeys, strictReads),
         new Freshness(consistency, maxLag),
         new Locality(datacenter, rack),
         sessions,
@@ -516,8 +530,10 @@ public final class ClientBuilder<C> {
     if (transport != null) {
       return transport;
     }
-    return new CoalescingTransport(
-        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout));
+    HttpTransport pool =
+        new HttpTransport(trusting(tls, System.getenv("THEMIS_CA")), poolSize, connectTimeout);
+    // One call at a time has nothing to share, and a second queue would let others overtake it.
+    return poolSize == 1 ? pool : new CoalescingTransport(pool);
   }
 
   /** Adds the CA file from THEMIS_CA, unless the options specify one. */
@@ -556,7 +572,7 @@ public final class ClientBuilder<C> {
   static List<Endpoint> defaultEndpoints(@Nullable String variable) {
     List<String> urls = addresses(variable == null ? "" : variable);
     try {
-      return parseEndpoints(urls.isEmpty() ? List.of(DEFAULT_ENDPOINT) : urls);
+      return Checks.endpoints(urls.isEmpty() ? List.of(DEFAULT_ENDPOINT) : urls);
     } catch (ConfigurationException e) {
       throw new ConfigurationException("THEMIS_URL: " + e.getMessage());
     }
@@ -579,13 +595,5 @@ public final class ClientBuilder<C> {
         .map(String::strip)
         .filter(url -> !url.isEmpty())
         .toList();
-  }
-
-  private static List<Endpoint> parseEndpoints(List<String> urls) {
-    try {
-      return urls.stream().map(Endpoint::parse).toList();
-    } catch (IllegalArgumentException e) {
-      throw new ConfigurationException(String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.CallDefaults;
 import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionRef;
 import dev.themisdb.client.core.Core;
@@ -94,6 +95,16 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
   private ThemisClient(Options options, Transport transport) {
     this.core = new Core(options);
     this.driver = new SyncDriver(core, transport);
+  }
+
+  private ThemisClient(ThemisClient shared, CallDefaults defaults) {
+    this.core = new Core(shared.core, defaults);
+    this.driver = shared.driver;
+  }
+
+  /** Returns a client with other defaults on the same connections. */
+  ThemisClient view(CallDefaults defaults) {
+    return new ThemisClient(this, defaults);
   }
 
   /**

@@ -15,7 +15,7 @@ import java.util.function.Function;
 public final class Transaction extends TransactionCalls implements AutoCloseable {
 
   private final ThemisClient client;
-  private final TransactionAttempt attempt;
+  final TransactionAttempt attempt;
   private final boolean isExplicit;
 
   Transaction(ThemisClient client, TransactionAttempt attempt, boolean isExplicit) {

@@ -461,4 +461,23 @@ class TypedCollectionLiveTest {
     assertEquals(1, events.count(Filters.eq("list", list)));
     assertThrows(EncodingException.class, () -> events.put("c", tree.put("n", Double.NaN)));
   }
+
+  static final class Bench {
+    public String _key;
+    public int row;
+  }
+
+  @Test
+  void anUnchangedFetchedObjectIsADuplicate() {
+    CollectionHandle seats = db.collection("seats");
+    seats.put("a", Map.of("row", 0));
+    Bench bench = seats.get("a", Bench.class).orElseThrow();
+    assertThrows(DuplicateKeyException.class, () -> seats.insert(bench));
+    assertThrows(
+        DuplicateKeyException.class,
+        () -> db.runTransaction(tx -> tx.collection("seats").insert(bench)));
+    bench.row = 1;
+    seats.insert(bench);
+    assertEquals(List.of(0, 1), rows());
+  }
 }

@@ -1,47 +1,31 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.AsyncThemisClient;
-import dev.themisdb.client.DeleteEntry;
-import dev.themisdb.client.ListOptions;
+import dev.themisdb.client.AsyncDatabase;
+import dev.themisdb.client.Themis;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A hundred writes and reads at once, with futures. */
+/** A hundred writes at once, with futures. */
 final class AsyncClient {
 
+  record Note(int number) {}
+
   public static void main(String[] args) {
-    try (AsyncThemisClient client =
-        AsyncThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
-      List<String> uuids = Stream.generate(() -> UUID.randomUUID().toString()).limit(100).toList();
-      long began = System.nanoTime();
-      all(
-          IntStream.range(0, uuids.size())
-              .mapToObj(n -> client.put("document", "notes", uuids.get(n), Map.of("number", n)))
-              .toList());
-      System.out.printf(
-          "%d writes, each durable, in %.3f s%n", uuids.size(), (System.nanoTime() - began) / 1e9);
-
-      var notes = uuids.stream().map(uuid -> client.get("document", "notes", uuid)).toList();
-      all(notes);
-      System.out.println(
-          "read back: " + notes.stream().filter(note -> note.join().isPresent()).count());
-
-      var listing = client.iterate("notes", ListOptions.builder().pageSize(50).build());
-      System.out.println("the first by key: " + listing.next().join().orElseThrow().doc());
-      listing.close();
-
-      client
-          .batchDelete("document", "notes", uuids.stream().map(DeleteEntry::of).toList())
-          .join()
-          .throwIfFailed();
+    try (AsyncDatabase db = Themis.connectAsync(Sample.url())) {
+      var notes = db.collection("notes", Note.class);
+      List<UUID> keys = Stream.generate(UUID::randomUUID).limit(100).toList();
+      var writes =
+          IntStream.range(0, keys.size()).mapToObj(n -> notes.put(keys.get(n), new Note(n)));
+      long deleted =
+          CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+              .thenCompose(written -> notes.getMany(keys))
+              .thenAccept(found -> System.out.println("the last: " + found.get(99).orElseThrow()))
+              .thenCompose(read -> notes.deleteMany(keys))
+              .join();
+      Sample.check(deleted == keys.size());
     }
-  }
-
-  private static void all(List<? extends CompletableFuture<?>> futures) {
-    CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0])).join();
   }
 }

@@ -2,11 +2,9 @@ package dev.themisdb.samples;
 
 import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeed;
-import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.CollectionSettings;
-import dev.themisdb.client.ThemisClient;
-import dev.themisdb.client.Transaction;
-import dev.themisdb.client.generated.Model;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.Themis;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -15,22 +13,21 @@ import java.util.UUID;
 final class ChangeImages {
 
   public static void main(String[] args) {
-    try (ThemisClient db =
-        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
+    try (Database db = Themis.connect(Sample.url())) {
       String suffix = UUID.randomUUID().toString().substring(0, 8);
       String orders = "orders_" + suffix;
       String payments = "payments_" + suffix;
       List<String> names = List.of(orders, payments);
       CollectionSettings settings = CollectionSettings.builder().changeImages(true).build();
-      names.forEach(name -> db.createCollection(name, Model.DOCUMENT, settings));
+      names.forEach(name -> db.admin().createCollection(name, "document", settings));
 
-      try (ChangeFeed feed = db.changes(names, ChangeFeedOptions.DEFAULT)) {
+      try (ChangeFeed feed = db.changes(names)) {
         db.collection(orders).put("o1", Map.of("state", "open"));
-        try (Transaction tx = db.transaction()) {
-          tx.collection(payments).put("p1", Map.of("order", "o1"));
-          tx.collection(orders).patch("o1", Map.of("state", "paid"));
-          tx.commit();
-        }
+        db.transaction(
+            tx -> {
+              tx.collection(payments).put("p1", Map.of("order", "o1"));
+              return tx.collection(orders).patch("o1", Map.of("state", "paid"));
+            });
         db.collection(orders).patch("o1", Map.of("state", "packed"));
 
         int commits = 0;
@@ -43,7 +40,7 @@ final class ChangeImages {
         }
         Sample.check(commits == 3);
       }
-      names.forEach(db::dropCollection);
+      names.forEach(db.admin()::dropCollection);
     }
   }
 }

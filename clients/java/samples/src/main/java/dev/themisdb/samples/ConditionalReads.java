@@ -1,8 +1,10 @@
 package dev.themisdb.samples;
 
+import dev.themisdb.client.CollectionHandle;
 import dev.themisdb.client.ConditionalRead;
+import dev.themisdb.client.Database;
 import dev.themisdb.client.Entity;
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Themis;
 import dev.themisdb.client.VersionMatch;
 import java.util.Map;
 import java.util.UUID;
@@ -11,20 +13,21 @@ import java.util.UUID;
 final class ConditionalReads {
 
   public static void main(String[] args) {
-    try (ThemisClient client =
-        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
+    try (Database db = Themis.connect(Sample.url())) {
       String page = UUID.randomUUID().toString();
-      client.put("document", "pages", page, Map.of("title", "Home"));
-      Entity copy = client.getEntity("document", "pages", page).orElseThrow();
+      db.collection("pages").put(page, Map.of("title", "Home"));
+      // Conditional reads are a feature of the client underneath.
+      CollectionHandle pages = db.client().collection("pages");
+      Entity copy = pages.getEntity(page).orElseThrow();
       VersionMatch known = VersionMatch.of(copy.version());
 
-      ConditionalRead again = client.getEntityIfNoneMatch("document", "pages", page, known);
+      ConditionalRead again = pages.getEntityIfNoneMatch(page, known);
       System.out.println("unchanged: " + again.isNotModified());
 
-      client.patch("document", "pages", page, Map.of("title", "Start"));
-      again = client.getEntityIfNoneMatch("document", "pages", page, known);
+      db.collection("pages").patch(page, Map.of("title", "Start"));
+      again = pages.getEntityIfNoneMatch(page, known);
       System.out.println("changed: " + again.entity().orElseThrow().doc());
-      client.delete("document", "pages", page);
+      db.collection("pages").delete(page);
     }
   }
 }

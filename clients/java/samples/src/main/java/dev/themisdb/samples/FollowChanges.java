@@ -1,11 +1,9 @@
 package dev.themisdb.samples;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.Change;
-import dev.themisdb.client.ChangeFeed;
 import dev.themisdb.client.ChangeFeedOptions;
-import dev.themisdb.client.CollectionHandle;
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.DocumentChange;
+import dev.themisdb.client.Themis;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -13,19 +11,20 @@ import java.util.UUID;
 /** Keep a copy of a collection from its change feed, stop, and resume from a saved position. */
 final class FollowChanges {
 
-  public static void main(String[] args) {
-    try (ThemisClient db =
-        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
-      CollectionHandle accounts =
-          db.collection("accounts_" + UUID.randomUUID().toString().substring(0, 8));
-      accounts.put("alice", Map.of("balance", 100));
-      accounts.put("bob", Map.of("balance", 50));
+  record Account(int balance) {}
 
-      Map<String, ObjectNode> copy = new HashMap<>();
+  public static void main(String[] args) {
+    try (Database db = Themis.connect(Sample.url())) {
+      var accounts =
+          db.collection("accounts_" + UUID.randomUUID().toString().substring(0, 8), Account.class);
+      accounts.put("alice", new Account(100));
+      accounts.put("bob", new Account(50));
+
+      Map<String, Account> copy = new HashMap<>();
       String saved;
-      try (ChangeFeed feed =
+      try (var feed =
           accounts.changes(ChangeFeedOptions.builder().since("start").follow(false).build())) {
-        for (Change change : feed) {
+        for (DocumentChange<Account> change : feed) {
           apply(change, copy);
         }
         saved = feed.position();
@@ -35,16 +34,16 @@ final class FollowChanges {
       accounts.delete("bob");
 
       // Without follow(false) the feed waits for further changes.
-      try (ChangeFeed feed = accounts.changes(ChangeFeedOptions.builder().since(saved).build())) {
+      try (var feed = accounts.changes(ChangeFeedOptions.builder().since(saved).build())) {
         feed.stream().limit(2).forEach(change -> apply(change, copy));
       }
-      Sample.check(copy.toString().equals("{alice={\"balance\":150}}"));
-      db.dropCollection(accounts.name());
+      Sample.check(copy.equals(Map.of("alice", new Account(150))));
+      db.admin().dropCollection(accounts.name());
     }
   }
 
-  private static void apply(Change change, Map<String, ObjectNode> copy) {
-    ObjectNode document = change.document();
+  private static void apply(DocumentChange<Account> change, Map<String, Account> copy) {
+    Account document = change.document();
     System.out.println(change.type() + " " + change.key() + " " + document);
     if (document == null) {
       copy.remove(change.key());

@@ -1,6 +1,8 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.ConnectOptions;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.Themis;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.hooks.RequestEnd;
 import dev.themisdb.client.hooks.RequestRetry;
@@ -36,17 +38,13 @@ final class HooksAndMetrics {
 
   public static void main(String[] args) {
     CallMetrics metrics = new CallMetrics();
-    try (ThemisClient client =
-        ThemisClient.builder()
-            .endpoints(Sample.endpoint())
-            .namespace("samples")
-            .hooks(metrics)
-            .build()) {
+    try (Database db =
+        Themis.connect(Sample.url(), ConnectOptions.builder().hooks(metrics).build())) {
       for (int i = 0; i < 20; i++) {
         String uuid = UUID.randomUUID().toString();
-        client.put("document", "counted", uuid, Map.of("i", i));
-        client.get("document", "counted", uuid);
-        client.delete("document", "counted", uuid);
+        db.collection("counted").put(uuid, Map.of("i", i));
+        db.collection("counted").get(uuid);
+        db.collection("counted").delete(uuid);
       }
       System.out.println("by operation: " + metrics.calls);
       Duration all = Duration.ofNanos(metrics.nanos.sum());
@@ -54,7 +52,12 @@ final class HooksAndMetrics {
       Sample.check(metrics.calls.get("putEntity ok").sum() == 20);
 
       String line =
-          client.metrics().lines().filter(each -> each.startsWith("themis_")).findFirst().get();
+          db.client()
+              .metrics()
+              .lines()
+              .filter(each -> each.startsWith("themis_"))
+              .findFirst()
+              .get();
       System.out.println("one of the node's metrics: " + line);
     }
   }

@@ -1,51 +1,37 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.EntityIterator;
-import dev.themisdb.client.ListOptions;
-import dev.themisdb.client.ListedEntity;
-import dev.themisdb.client.ThemisClient;
-import java.util.HashMap;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.DocumentPage;
+import dev.themisdb.client.Filters;
+import dev.themisdb.client.FindOptions;
+import dev.themisdb.client.RowIterator;
+import dev.themisdb.client.Themis;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
-/** Iterate over a collection in pages, stop, and resume from the cursor. */
+/** Read a collection lazily, and in pages that can be resumed from a cursor. */
 final class IterateCollection {
 
+  record Item(int n) {}
+
   public static void main(String[] args) {
-    try (ThemisClient client =
-        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
-      String collection = "walk_" + UUID.randomUUID().toString().substring(0, 8);
-      client.createCollection(collection, "document");
-      Map<String, Object> documents = new HashMap<>();
-      for (int n = 0; n < 250; n++) {
-        documents.put(UUID.randomUUID().toString(), Map.of("n", n));
-      }
-      client.batchPut("document", collection, documents).throwIfFailed();
+    try (Database db = Themis.connect(Sample.url())) {
+      var items = db.collection("walk_" + UUID.randomUUID().toString().substring(0, 8), Item.class);
+      items.putMany(IntStream.range(0, 2500).mapToObj(Item::new).toList());
 
-      ListOptions.Builder pages = ListOptions.builder().pageSize(100);
-      String cursor;
-      try (EntityIterator first = client.iterate(collection, pages.build())) {
-        ListedEntity one = first.next();
-        System.out.println("the first entity: " + one.urn() + " in version " + one.version());
-        for (int i = 1; i < 100; i++) {
-          one = first.next();
-        }
-        System.out.println("the last of its page: " + one.urn().uuid());
-        cursor = first.cursor();
+      try (RowIterator<Item> large = items.iterate(Filters.gte("n", 100))) {
+        Sample.check(large.stream().count() == 2400);
       }
 
-      long rest = client.iterate(collection, pages.cursor(cursor).build()).stream().count();
-      System.out.println("from the cursor on: " + rest);
-      Sample.check(100 + rest == client.countCollection(collection).count());
-
-      int versions = 0;
-      for (ListedEntity entity :
-          client.iterate(collection, ListOptions.builder().documents(false).build())) {
-        Sample.check(entity.doc() == null);
-        versions++;
-      }
-      System.out.println("versions only: " + versions);
-      client.dropCollection(collection);
+      String cursor = null;
+      do {
+        DocumentPage<Item> page =
+            items.find(Map.of(), FindOptions.builder().limit(1000).after(cursor).build());
+        System.out.println("a page of " + page.size());
+        cursor = page.nextCursor();
+      } while (cursor != null);
+      db.admin().dropCollection(items.name());
     }
   }
 }

@@ -1,34 +1,32 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.Entity;
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.Key;
+import dev.themisdb.client.Themis;
 import dev.themisdb.client.errors.InvalidNameException;
 import java.util.Map;
 
-/** Address entities by name, by {@code collection/key} ID, or by UUID. */
+/** Address documents by name, by {@code collection/key} ID, or by UUID. */
 final class Names {
 
   public static void main(String[] args) {
-    try (ThemisClient db =
-        ThemisClient.builder().endpoints(Sample.endpoint()).namespace("samples").build()) {
-      db.put("document", "airports", "EWR", Map.of("city", "Newark"));
-      System.out.println("by its name: " + db.get("document", "airports", "EWR").orElseThrow());
-      System.out.println("by its id: " + db.getByUrn("airports/EWR").orElseThrow());
+    try (Database db = Themis.connect(Sample.url())) {
+      var airports = db.collection("airports");
+      airports.put("EWR", Map.of("city", "Newark"));
+      System.out.println("by its name: " + airports.get("EWR").orElseThrow());
+      System.out.println("by its ID: " + airports.get("airports/EWR").orElseThrow());
 
       // Every SDK maps a name to the same UUID.
-      Entity entity = db.getEntity("document", "airports", "EWR").orElseThrow();
-      String uuid = entity.urn().uuid();
-      Sample.check(db.getEntity("document", "airports", uuid).orElseThrow().key().equals("EWR"));
-
-      String key = db.insert("document", "notes", Map.of("text", "call back"));
-      System.out.println("a new note: " + key + " " + db.get("document", "notes", key));
+      Sample.check(airports.get(Key.of("EWR").uuid()).equals(airports.get("EWR")));
+      System.out.println(
+          "a generated key: " + db.collection("notes").insert(Map.of("text", "call back")).key());
 
       try {
-        db.get("document", "airports", "EWR/LAX");
+        airports.get("EWR/LAX");
       } catch (InvalidNameException e) {
         System.out.println(e.getMessage());
       }
-      db.delete("document", "airports", "EWR");
+      airports.delete("EWR");
     }
   }
 }

@@ -1,20 +1,15 @@
 package dev.themisdb.samples;
 
-import java.util.List;
 
 /** Configuration and assertions shared by the samples. */
 final class Sample {
 
   private Sample() {}
 
-  static String endpoint() {
+  /** One node, or several between commas, and the namespace. */
+  static String url() {
     String given = System.getenv("THEMIS_ENDPOINT");
-    return given == null ? "http://127.0.0.1:8080" : given;
-  }
-
-  /** Splits the endpoint setting at commas. */
-  static List<String> endpoints() {
-    return List.of(endpoint().split(","));
+    return (given == null ? "http://127.0.0.1:8080" : given) + "/samples";
   }
 
   /** The duration of long-running samples. */

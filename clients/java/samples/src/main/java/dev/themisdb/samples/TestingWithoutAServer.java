@@ -1,6 +1,8 @@
 package dev.themisdb.samples;
 
-import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.ConnectOptions;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.Themis;
 import dev.themisdb.client.errors.ServerException;
 import dev.themisdb.client.testing.FakeTransport;
 import dev.themisdb.client.testing.Responses;
@@ -12,12 +14,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Test application code without a node, using a fake transport. */
 final class TestingWithoutAServer {
 
+  record Person(String name) {}
+
   /** The application code under test. */
-  private static String greeting(ThemisClient client, String uuid) {
+  private static String greeting(Database db, String uuid) {
     try {
-      return client
-          .get("document", "people", uuid)
-          .map(person -> "Hello, " + person.get("name").textValue() + "!")
+      return db.collection("people", Person.class)
+          .get(uuid)
+          .map(person -> "Hello, " + person.name() + "!")
           .orElse("Who are you?");
     } catch (ServerException e) {
       return "Come back later.";
@@ -25,9 +29,9 @@ final class TestingWithoutAServer {
   }
 
   private static String greetingWith(FakeTransport transport) {
-    try (ThemisClient client =
-        ThemisClient.builder().endpoints("http://fake").transport(transport).build()) {
-      return greeting(client, UUID.randomUUID().toString());
+    try (Database db =
+        Themis.connect("http://fake", ConnectOptions.builder().transport(transport).build())) {
+      return greeting(db, UUID.randomUUID().toString());
     }
   }
 

@@ -29,7 +29,7 @@ public final class AsyncDriver implements Refresher.Refreshable, AutoCloseable {
   private volatile boolean closed;
 
   /** Runs continuations off the JVM's shared timer thread. */
-  final Executor executor = new CompletableFuture<Void>().defaultExecutor();
+  final Executor executor = BlockingTasks.THREADS;
 
   /**
    * Creates a driver.

@@ -99,7 +99,8 @@ final class BatchRun {
   private final List<ThemisException> errors = new ArrayList<>();
   private final boolean ordered;
   private boolean hasResponse;
-  private int retries;
+  private RetryLimiter limiter;
+  private long roundStartedAt;
   private int round;
 
   /**
@@ -125,6 +126,7 @@ final class BatchRun {
     this.core = core;
     this.operation = operation;
     this.target = target;
+    this.limiter = new RetryLimiter(core, operation, null);
     this.bodyPrefix = bodyPrefix;
     this.deadline = deadline;
     this.headers = headers;
@@ -147,7 +149,7 @@ final class BatchRun {
     if (items.isEmpty() || !core.router.needsTopology()) {
       return begin(items);
     }
-    if (core.hasTokenProvider && core.token == null) {
+    if (core.hasTokenProvider && core.root.token == null) {
       // Loading the topology needs the token too. If the fetch times out, each request reports
       // that.
       return Step.after(
@@ -185,7 +187,7 @@ final class BatchRun {
     }
     int count = concurrently ? parts.size() : 1;
     List<Part> rest = parts.subList(count, parts.size());
-    retries = 0;
+    limiter = new RetryLimiter(core, operation, null);
     round = 0;
     return round(parts.subList(0, count))
         .then(done -> proceed(rest, independent && rest.stream().allMatch(this::isUnordered)));
@@ -199,6 +201,7 @@ final class BatchRun {
     List<Supplier<Step<List<PartResult>>>> flows = new ArrayList<>();
     parts.forEach(part -> flows.add(() -> attempt(part)));
     round++;
+    roundStartedAt = core.clock.getAsLong();
     return Step.await(
         new Effect.Gather<>(flows, core.options.parallel()),
         (outcomes, failure) -> {
@@ -245,13 +248,13 @@ final class BatchRun {
       // Request the remainder immediately; this does not count as a retry.
       return round(operation.idempotent() ? partsByNode(pending) : next);
     }
-    retries++;
-    long wait = RetryLoop.waitNanos(core, retries, results.retryAfterNanos(pending));
-    boolean late = core.clock.getAsLong() + wait - deadline >= 0;
-    if (retries > core.options.retry().retriesMax() || late || !core.options.budget().spend()) {
+    List<String> codes = pending.stream().map(item -> results.code(item.index())).toList();
+    Long retryAfter = results.retryAfterNanos(pending);
+    Long wait = limiter.nextWaitNanos(codes, retryAfter, roundStartedAt, deadline);
+    if (wait == null) {
       return Step.done(results);
     }
-    if (pending.stream().anyMatch(item -> MOVED_CODES.contains(results.code(item.index())))) {
+    if (codes.stream().anyMatch(MOVED_CODES::contains)) {
       core.requestRefresh.run();
     }
     return Step.await(
@@ -313,7 +316,11 @@ final class BatchRun {
   /** Whether the caller may repeat a write, or an earlier attempt of it may have been applied. */
   private boolean keepsKey(PartResult sent) {
     boolean wasRepeated = sent.part.resent || (sent.reply != null && sent.reply.attempts() > 1);
-    return hasCallersKey || (repeatable && wasRepeated);
+    boolean hasUnknown =
+        limiter.hasUnlimitedFailover()
+            && sent.outcomes.stream()
+                .anyMatch(one -> one instanceof Rejection item && item.code().equals(UNKNOWN));
+    return hasCallersKey || (repeatable && (wasRepeated || hasUnknown));
   }
 
   // Requests

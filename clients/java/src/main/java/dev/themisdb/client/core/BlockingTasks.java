@@ -2,14 +2,15 @@ package dev.themisdb.client.core;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 
-/** Runs blocking work on daemon threads, so that it cannot starve the common pool. */
+/** Runs work on the SDK's daemon threads, which neither starve the common pool nor wait for it. */
 public final class BlockingTasks {
 
-  private static final ExecutorService THREADS =
+  /** Runs each task at once, on an idle thread or a new one. */
+  public static final Executor THREADS =
       Executors.newCachedThreadPool(
           task -> {
             Thread thread = new Thread(task, "themis-blocking");

@@ -2,8 +2,10 @@ package dev.themisdb.client.core;
 
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.transport.Endpoint;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** Argument validation. All checks throw ConfigurationException. */
@@ -168,5 +170,14 @@ public final class Checks {
       throw new ConfigurationException("idempotencyKey must be 1 to 255 visible ASCII characters");
     }
     return key;
+  }
+
+  /** Parses the URLs of nodes. */
+  public static List<Endpoint> endpoints(List<String> urls) {
+    try {
+      return urls.stream().map(Endpoint::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw new ConfigurationException(String.valueOf(e.getMessage()));
+    }
   }
 }

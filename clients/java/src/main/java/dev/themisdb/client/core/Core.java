@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.Consistency;
+import dev.themisdb.client.RetryBudget;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -20,19 +22,25 @@ public final class Core {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int ID_BYTES = 16;
 
+  /** The core that holds the token: this one, unless it is a view. */
+  final Core root;
+
   final Options options;
   final LongSupplier clock;
   final Supplier<Instant> wallClock;
   final DoubleSupplier uniform;
   final Router router;
+  final RetryBudget budget;
+  final LivenessProbes probes;
   final @Nullable Session session;
   final HookList hooks;
-  final PlacementCache placements = new PlacementCache();
-  final FeedPolls feeds = new FeedPolls();
-  final ModelCache models = new ModelCache();
+  final PlacementCache placements;
+  final FeedPolls feeds;
+  final ModelCache models;
   final Map<String, String> headers;
   final boolean hasTokenProvider;
   volatile @Nullable String token;
+  volatile boolean retriesWriteQueries;
 
   /** Set by the driver to wake its background refresh. */
   volatile Runnable requestRefresh = () -> {};
@@ -46,10 +54,37 @@ public final class Core {
     this(options, System::nanoTime, Instant::now, () -> ThreadLocalRandom.current().nextDouble());
   }
 
+  /** Creates a view, which shares all state but has other defaults. */
+  public Core(Core shared, CallDefaults defaults) {
+    this.root = shared.root;
+    this.options = shared.options.with(defaults);
+    this.clock = shared.clock;
+    this.wallClock = shared.wallClock;
+    this.uniform = shared.uniform;
+    this.router = shared.router;
+    this.budget = shared.budget;
+    this.probes = shared.probes;
+    this.session = shared.session;
+    this.hooks = shared.hooks;
+    this.placements = shared.placements;
+    this.feeds = shared.feeds;
+    this.models = shared.models;
+    this.headers = shared.headers;
+    this.hasTokenProvider = shared.hasTokenProvider;
+    this.retriesWriteQueries = shared.retriesWriteQueries;
+    this.requestRefresh = shared.requestRefresh;
+  }
+
   /** Injects clocks and a random source, for tests. */
   Core(Options options, LongSupplier clock, Supplier<Instant> wallClock, DoubleSupplier uniform) {
+    this.root = this;
     this.options = options;
+    this.probes = new LivenessProbes();
+    this.placements = new PlacementCache();
+    this.feeds = new FeedPolls();
+    this.models = new ModelCache();
     this.clock = clock;
+    this.budget = Objects.requireNonNullElseGet(options.budget(), RetryBudget::new);
     this.wallClock = wallClock;
     this.uniform = uniform;
     this.router =
@@ -93,6 +128,16 @@ public final class Core {
           "cannot merge a session: the client was built with sessions(false)");
     }
     session.merge(token);
+  }
+
+  /** Gives each query that writes a generated idempotency key, with which it is retried. */
+  public void retryWriteQueries() {
+    retriesWriteQueries = true;
+  }
+
+  /** Fails the polls of all change feeds. */
+  public void closeFeeds() {
+    feeds.close();
   }
 
   /** Begins a new session. */

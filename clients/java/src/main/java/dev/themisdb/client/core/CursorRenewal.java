@@ -49,7 +49,8 @@ final class CursorRenewal {
   }
 
   private void schedule() {
-    CompletableFuture.delayedExecutor(intervalNanos, TimeUnit.NANOSECONDS).execute(this::tick);
+    CompletableFuture.delayedExecutor(intervalNanos, TimeUnit.NANOSECONDS, BlockingTasks.THREADS)
+        .execute(this::tick);
   }
 
   private void tick() {

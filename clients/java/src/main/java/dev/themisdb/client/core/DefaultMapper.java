@@ -146,7 +146,8 @@ public final class DefaultMapper {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return LosslessDeserializer.wrap(bean.getBeanClass(), deserializer);
+      return LosslessDeserializer.wrap(
+          bean.getBeanClass(), ValueEncoding.readingSeconds(deserializer));
     }
 
     // Jackson would otherwise add stored elements to the result of a record's derived getter.

@@ -17,7 +17,6 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,13 +80,13 @@ public final class DocumentFlows<T> {
   }
 
   /**
-   * Translates the field names in a merge patch.
+   * Encodes the names and values of a merge patch.
    *
    * @param changes the patch
    * @return the patch with the stored names
    */
   public Map<?, ?> storedPatch(Map<String, ?> changes) {
-    return json.aliases.patch(type.getType(), changes);
+    return new OperandEncoder(json, type, true).patch(changes);
   }
 
   /**
@@ -196,7 +196,7 @@ public final class DocumentFlows<T> {
     if (filter == null) {
       throw new ConfigurationException("filter must not be null");
     }
-    Map<?, ?> stored = json.aliases.byPath(type.getType(), FilterEncoding.conditions(filter));
+    Map<?, ?> stored = new OperandEncoder(json, type, op.endsWith("_where")).filter(filter);
     return withMatching(body(op).set("filter", json.expression(stored)), filter);
   }
 
@@ -206,25 +206,30 @@ public final class DocumentFlows<T> {
   }
 
   private JsonNode encodeChanges(Map<String, ?> changes) {
-    Map<String, Object> converted = new LinkedHashMap<>(changes);
-    if (changes.get("pull") instanceof Map<?, ?> pull) {
-      converted.put("pull", FilterEncoding.conditions(pull));
-    }
-    return json.expression(json.aliases.changes(type.getType(), converted));
+    return json.expression(new OperandEncoder(json, type, true).changes(changes));
   }
 
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
     ObjectNode body = filterBody(op, filter);
+    OperandEncoder encoder = new OperandEncoder(json, type, false);
     if (!options.sort().isEmpty()) {
-      body.set("sort", Json.tree(json.aliases.paths(type.getType(), options.sort())));
+      body.set("sort", Json.tree(encoder.paths(options.sort())));
     }
     if (!options.fields().isEmpty()) {
-      List<String> fields = json.aliases.paths(type.getType(), options.fields());
+      List<String> fields = encoder.paths(options.fields());
+      if (type instanceof DocumentType && !fields.contains("_rev")) {
+        fields.add("_rev");
+      }
       checkProjection(fields);
       body.set("fields", Json.tree(fields));
     }
     if (!options.projection().isEmpty()) {
-      JsonNode projection = Json.tree(json.aliases.byPath(type.getType(), options.projection()));
+      ObjectNode projection = (ObjectNode) Json.tree(encoder.projection(options.projection()));
+      boolean includes =
+          StreamSupport.stream(projection.spliterator(), false).anyMatch(JsonNode::asBoolean);
+      if (type instanceof DocumentType && includes && !projection.has("_rev")) {
+        projection.put("_rev", 1);
+      }
       checkProjection(remainingPaths(projection));
       body.set("projection", projection);
     }
@@ -262,12 +267,27 @@ public final class DocumentFlows<T> {
               + omitted
               + " of "
               + type.getType().getTypeName()
-              + "; use untyped(), or a type with only the selected fields");
+              + "; use an untyped handle, or a type with only the selected fields");
     }
+  }
+
+  /**
+   * Streams the matches from a server-side cursor, because keyset pages without an index would each
+   * read all of them.
+   */
+  Rows<T> iterate(Map<String, ?> filter) {
+    ObjectNode body = filterBody("find", filter);
+    Call call = readCall(body, ReadOptions.DEFAULT);
+    call.body = Json.encodeModel(body);
+    return new Rows<>(core, "", type, Map.of(), QueryOptions.DEFAULT).openedBy(call);
   }
 
   private <R> Step<DocumentPage<R>> read(
       ObjectNode body, TypeReference<R> rowType, ReadOptions options) {
+    return send("read", readCall(body, options), () -> Step.done(body), rowType);
+  }
+
+  private Call readCall(ObjectNode body, ReadOptions options) {
     Call call = newCall(Operation.READ_DOCUMENTS, options.namespace(), options.timeout());
     call.isLongRunning = true;
     if (attempt == null) {
@@ -275,7 +295,7 @@ public final class DocumentFlows<T> {
     } else if (options.consistency() != null || options.maxLag() != null) {
       throw new ConfigurationException("a read in a transaction cannot set a consistency level");
     }
-    return send("read", call, () -> Step.done(body), rowType);
+    return call;
   }
 
   private static void applyFreshness(Call call, ObjectNode body, Freshness freshness) {

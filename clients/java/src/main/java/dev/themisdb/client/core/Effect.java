@@ -30,8 +30,11 @@ public sealed interface Effect<E> {
    *
    * @param request the request
    * @param silenceNanos how long the node may leave probes unanswered
+   * @param timeoutNanos how long a node that answers them may take
+   * @param probes the client's probes
    */
-  record WatchedSend(Request request, long silenceNanos) implements Effect<Response> {}
+  record WatchedSend(Request request, long silenceNanos, long timeoutNanos, LivenessProbes probes)
+      implements Effect<Response> {}
 
   /**
    * Sleeps, then yields true.

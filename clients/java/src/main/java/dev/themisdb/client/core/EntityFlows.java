@@ -178,27 +178,37 @@ public final class EntityFlows {
     return Step.recovering(
         () -> insertWithNewUuid(core, model, collection, document, options),
         error -> {
-          String primaryKey =
-              error instanceof SchemaViolationException violation
-                  ? violation.problem().path("key").textValue()
-                  : null;
-          if (primaryKey == null) {
-            throw error;
-          }
+          String primaryKey = primaryKeyOrThrow(error);
           return create(core, EntityLocator.of(model, collection, primaryKey), document, options)
               .map(written -> primaryKey);
         });
   }
 
-  private static Step<String> insertWithNewUuid(
-      Core core, String model, String collection, Object document, WriteOptions options) {
+  /** Returns the key that a schema demands in place of a generated one. */
+  static String primaryKeyOrThrow(ThemisException error) {
+    String primaryKey =
+        error instanceof SchemaViolationException violation
+            ? violation.problem().path("key").textValue()
+            : null;
+    if (primaryKey == null) {
+      throw error;
+    }
+    return primaryKey;
+  }
+
+  static String newUuid(WriteOptions options) {
     // Derive the UUID from the idempotency key, so that a repeated call addresses the same entity.
     String key = options.idempotencyKey();
     UUID generated =
         key == null
             ? UUID.randomUUID()
             : Uuids.ofName(OID_NAMESPACE, key.getBytes(StandardCharsets.US_ASCII));
-    String uuid = generated.toString();
+    return generated.toString();
+  }
+
+  private static Step<String> insertWithNewUuid(
+      Core core, String model, String collection, Object document, WriteOptions options) {
+    String uuid = newUuid(options);
     EntityLocator locator = EntityLocator.of(model, collection, uuid);
     return write(
             core,
@@ -278,7 +288,7 @@ public final class EntityFlows {
         : ApiException.of(withProblem(api, api.problem().put("detail", detail)));
   }
 
-  private static void rejectIfMatch(WriteOptions options) {
+  static void rejectIfMatch(WriteOptions options) {
     if (options.ifMatch() != null) {
       throw new ConfigurationException("insert does not support ifMatch; use put");
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,11 @@ final class FetchedKeys {
           + " PutEntry or build the client with fillKeys(true); to store a copy, clear _key and _id"
           + " or use fillKeys(false)";
 
-  /** The class that each key was filled into. Shared, because any client may write the object. */
-  private static final Map<Reference<?>, Class<?>> OWNERS = new ConcurrentHashMap<>();
+  /** The result of a read, and a way to decode it again as it was. */
+  private record Origin(Class<?> type, WeakReference<Object> result, Supplier<Object> pristine) {}
+
+  /** The read that has filled each key. Shared, because any client may write the object. */
+  private static final Map<Reference<?>, Origin> OWNERS = new ConcurrentHashMap<>();
 
   private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
@@ -40,20 +44,29 @@ final class FetchedKeys {
   }
 
   /** Records that a read has filled the key and the ID of a document. */
-  void mark(Object document) {
+  void mark(Object document, Supplier<Object> pristine) {
     for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
       OWNERS.remove(gone);
     }
-    keysOf(document).forEach(key -> OWNERS.put(new Identity(key, COLLECTED), document.getClass()));
+    Origin origin = new Origin(document.getClass(), new WeakReference<>(document), pristine);
+    keysOf(document).forEach(key -> OWNERS.put(new Identity(key, COLLECTED), origin));
   }
 
   /** The key of a document if a read has filled it in. All copies of one result share it. */
   @Nullable Object find(Object document) {
     List<Object> keys =
         OWNERS.isEmpty() || !SystemAttributes.isTyped(document) ? List.of() : keysOf(document);
-    return !keys.isEmpty() && OWNERS.get(new Identity(keys.get(0), null)) == document.getClass()
-        ? keys.get(0)
-        : null;
+    Origin origin = keys.isEmpty() ? null : OWNERS.get(new Identity(keys.get(0), null));
+    return origin != null && origin.type == document.getClass() ? keys.get(0) : null;
+  }
+
+  /** Whether a document has a fetched key, but is not the unchanged result of that read. */
+  boolean isCopy(Object document) {
+    Object key = find(document);
+    Origin origin = key == null ? null : OWNERS.get(new Identity(key, null));
+    return origin != null
+        && !(origin.result.refersTo(document)
+            && mapper.valueToTree(document).equals(mapper.valueToTree(origin.pristine.get())));
   }
 
   /** Whether an ID is one that a read has filled in, so that a changed key overrides it. */

@@ -85,7 +85,7 @@ public final class HandleFlows {
       return EntityFlows.insert(core, model, collection, own.document(), options);
     }
     String key = SystemAttributes.keyOf(own.address());
-    boolean isFetched = core.options.json().fetchedKeys.find(document) != null;
+    boolean isFetched = core.options.json().fetchedKeys.isCopy(document);
     EntityLocator locator = EntityLocator.of(model, collection, key);
     return Step.recovering(
         () -> EntityFlows.create(core, locator, own.document(), options).map(written -> key),
@@ -178,7 +178,7 @@ public final class HandleFlows {
         });
   }
 
-  private static boolean isMissingCollection(ThemisException error) {
+  static boolean isMissingCollection(ThemisException error) {
     return error instanceof CollectionNotFoundException
         || error instanceof NamespaceNotFoundException;
   }

@@ -61,7 +61,7 @@ public final class Json {
   private final ObjectMapper mapper;
   final TypedDecoder decoder;
   final FetchedKeys fetchedKeys;
-  final FieldAliases aliases;
+  final FieldResolver fields;
 
   /**
    * Creates a codec.
@@ -82,7 +82,7 @@ public final class Json {
   public Json(ObjectMapper mapper, @Nullable Boolean fillKeys, @Nullable Boolean strictReads) {
     this.mapper = Jackson3Trees.addTo(mapper);
     this.fetchedKeys = new FetchedKeys(this.mapper);
-    this.aliases = new FieldAliases(this.mapper);
+    this.fields = new FieldResolver(this.mapper);
     this.decoder = new TypedDecoder(this.mapper, fetchedKeys, fillKeys, strictReads);
   }
 

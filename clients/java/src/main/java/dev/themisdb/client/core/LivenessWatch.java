@@ -1,41 +1,48 @@
 package dev.themisdb.client.core;
 
-import dev.themisdb.client.generated.Operation;
-import dev.themisdb.client.transport.Request;
 import dev.themisdb.client.transport.Response;
 import dev.themisdb.client.transport.Transport;
 import dev.themisdb.client.transport.TransportFailure;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Tells a long statement from a node that hangs, by probing the node until it has responded. */
 final class LivenessWatch {
 
-  private static final Duration WAIT_MAX = Duration.ofDays(1);
+  static final long WAIT_NANOS_MAX = Duration.ofDays(1).toNanos();
+  private static final long SILENCE_NANOS_MIN = 10_000_000_000L;
   private static final int PROBES_PER_TIMEOUT = 6;
 
   private final Transport transport;
-  private final Request probe;
+  private final Effect.WatchedSend send;
   private final long intervalNanos;
   private final AtomicInteger silentIntervals = new AtomicInteger();
   private final CompletableFuture<Response> result = new CompletableFuture<>();
 
   private LivenessWatch(Transport transport, Effect.WatchedSend send) {
     this.transport = transport;
-    this.probe =
-        new Request(
-            "GET", send.request().endpoint(), Operation.GET_LIVE.path(), Map.of(), new byte[0]);
+    this.send = send;
     this.intervalNanos = send.silenceNanos() / PROBES_PER_TIMEOUT;
+  }
+
+  /** How long an attempt waits for a node that answers no probe; null if it is not probed. */
+  static @Nullable Long silenceNanos(Core core, Call call, boolean mayFailOver) {
+    long silence = Math.max(core.options.retry().attemptTimeout().toNanos(), SILENCE_NANOS_MIN);
+    if (mayFailOver && core.router.isCluster() && silence < call.timeoutNanos) {
+      return silence;
+    }
+    return call.outlastsTimeout ? call.timeoutNanos : null;
   }
 
   /** Sends the request. Cancelling the future aborts it. */
   static CompletableFuture<Response> sendAsync(Transport transport, Effect.WatchedSend send) {
     LivenessWatch watch = new LivenessWatch(transport, send);
-    CompletableFuture<Response> sent = transport.sendAsync(send.request(), WAIT_MAX);
+    CompletableFuture<Response> sent =
+        transport.sendAsync(send.request(), Duration.ofNanos(send.timeoutNanos()));
     var unused =
         sent.whenComplete(
             (response, error) -> {
@@ -67,7 +74,7 @@ final class LivenessWatch {
     var unused =
         timer
             .completeOnTimeout(true, intervalNanos, TimeUnit.NANOSECONDS)
-            .thenRunAsync(this::check);
+            .thenRunAsync(this::check, BlockingTasks.THREADS);
     var unused2 = result.whenComplete((response, error) -> timer.cancel(false));
   }
 
@@ -79,8 +86,8 @@ final class LivenessWatch {
     }
     scheduleCheck();
     var unused =
-        transport
-            .sendAsync(probe, Duration.ofNanos(intervalNanos))
+        send.probes()
+            .probe(transport, send.request().endpoint(), intervalNanos)
             .thenRun(() -> silentIntervals.set(0));
   }
 }

@@ -8,6 +8,7 @@ import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the default timeout per call
  * @param hasDefaultTimeout whether the user has left the timeout unset
  * @param retry the retry policy
- * @param budget the retry budget
+ * @param budget the retry budget; null for the default
  * @param hooks the request hooks
  * @param token a fixed bearer token
  * @param tokenSource the token provider
@@ -43,7 +44,7 @@ public record Options(
     Duration timeout,
     boolean hasDefaultTimeout,
     RetryPolicy retry,
-    RetryBudget budget,
+    @Nullable RetryBudget budget,
     List<Hooks> hooks,
     @Nullable String token,
     @Nullable Supplier<? extends CompletionStage<String>> tokenSource,
@@ -68,7 +69,7 @@ public record Options(
    * @param timeout the default timeout per call
    * @param hasDefaultTimeout whether the user has left the timeout unset
    * @param retry the retry policy
-   * @param budget the retry budget
+   * @param budget the retry budget; null for the default
    * @param hooks the request hooks
    * @param token a fixed bearer token
    * @param tokenSource the token provider
@@ -157,6 +158,31 @@ public record Options(
         model,
         discovers,
         null);
+  }
+
+  Options with(CallDefaults defaults) {
+    return new Options(
+        endpoints,
+        Objects.requireNonNullElse(defaults.namespace(), namespace),
+        Objects.requireNonNullElse(defaults.timeout(), timeout),
+        hasDefaultTimeout && defaults.timeout() == null,
+        retry,
+        budget,
+        hooks,
+        token,
+        tokenSource,
+        login,
+        idempotencyKeys,
+        refreshInterval,
+        userAgent,
+        parallel,
+        json,
+        freshness.withOverrides(defaults.consistency(), defaults.maxLag()),
+        locality,
+        sessions,
+        model,
+        discovers,
+        arrayMatching);
   }
 
   @Override

@@ -151,6 +151,9 @@ public final class QueryFlows {
             ? Freshness.UNSPECIFIED
             : core.freshness(options.consistency(), options.maxLag());
     ObjectNode values = params.isEmpty() ? null : core.options.json().parameters(params);
+    if (values != null) {
+      checkDurations(text, params, values);
+    }
     Call call = new Call(operation, operation.path(), timeoutNanos(core, options));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
     call.body = Json.encodeModel(request(core, text, values, options, size, freshness));
@@ -169,10 +172,36 @@ public final class QueryFlows {
     call.namespace = core.namespace(options.namespace());
     String key = options.idempotencyKey();
     if (key != null && operation == Operation.QUERY_AQL) {
-      // Still not retried, because 0.3 nodes ignore the key.
       call.headers.put(Headers.IDEMPOTENCY_KEY, Checks.idempotencyKey(key));
+    } else if (call.writes && core.retriesWriteQueries) {
+      Headers.addKey(core, call.headers, null, false);
     }
     return call;
+  }
+
+  /** Whether a query that writes is retried. */
+  static boolean mayResend(Core core, Call call) {
+    TopologyView view = core.router.view();
+    // Release 0.3, whose token table has no ID, ignores the key.
+    boolean honorsKey = view != null && view.tableId() != null;
+    return core.retriesWriteQueries
+        && call.headers.containsKey(Headers.IDEMPOTENCY_KEY)
+        && honorsKey;
+  }
+
+  /** ThemisClient stores durations as text, in which two days are less than a minute. */
+  private static void checkDurations(String text, Map<String, ?> params, ObjectNode encoded) {
+    params.forEach(
+        (name, value) -> {
+          if (value instanceof Duration && encoded.path(name).toString().startsWith("\"")) {
+            String parameter = "@" + Pattern.quote(name) + "\\b";
+            if (Pattern.compile("[<>]=?\\s*" + parameter + "|" + parameter + "\\s*[<>]")
+                .matcher(text)
+                .find()) {
+              OperandEncoder.reportUnordered("@" + name, value, !isReadOnly(text));
+            }
+          }
+        });
   }
 
   /** Builds the idempotent call for the page after a row offset. */

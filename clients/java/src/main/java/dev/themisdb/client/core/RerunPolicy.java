@@ -101,7 +101,7 @@ public final class RerunPolicy {
       durationNanos = Math.max(durationNanos, attempt.durationNanos);
     }
     conflicts += cause instanceof TransactionConflictException ? 1 : 0;
-    long wait = RetryLoop.backoffNanos(core, BACKOFF, attempts);
+    long wait = RetryLimiter.backoffNanos(core, BACKOFF, attempts);
     checkLimits(cause, wait);
     return reserve(attempt)
         .then(

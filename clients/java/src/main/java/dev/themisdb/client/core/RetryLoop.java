@@ -2,7 +2,6 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.RetryPolicy;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.CallInterruptedException;
@@ -53,6 +52,7 @@ final class RetryLoop {
   static final long TOPOLOGY_TIMEOUT_NANOS = 5_000_000_000L;
 
   private static final int REDIRECTS_MAX = 3;
+  private static final long TIMER_RESOLUTION_NANOS = 10_000_000L;
   private static final List<String> RESERVED_HEADERS =
       List.of("authorization", "connection", "content-length", "host", "transfer-encoding");
   // Statuses that a proxy may return without a problem document.
@@ -78,6 +78,7 @@ final class RetryLoop {
   private final Core core;
   private final Call call;
   private final long deadline;
+  private final RetryLimiter limiter;
   private final String requestId = Core.newId();
   // Case-insensitive, so that hooks cannot duplicate the SDK's headers.
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -87,7 +88,8 @@ final class RetryLoop {
   private boolean anyReplica;
   private @Nullable Long keyHash;
   private int attempts;
-  private int retries;
+  private long attemptStartedAt;
+  private boolean resendsQuery;
   private int redirects;
   private @Nullable Integer status;
   private @Nullable Endpoint endpoint;
@@ -101,6 +103,7 @@ final class RetryLoop {
   private RetryLoop(Core core, Call call, long startedAt) {
     this.core = core;
     this.call = call;
+    this.limiter = new RetryLimiter(core, call.operation, call.retriesMax);
     this.target = call.target;
     this.body = call.body;
     this.anyReplica = call.anyReplica;
@@ -113,7 +116,7 @@ final class RetryLoop {
     core.options.freshness().checkOperation(call.operation.operationId());
     long startedAt = core.clock.getAsLong();
     RetryLoop loop = new RetryLoop(core, call, startedAt);
-    core.options.budget().earn();
+    core.budget.earn();
     if (core.hooks.isEmpty()) {
       loop.fillHeaders();
       return loop.attempt();
@@ -139,7 +142,7 @@ final class RetryLoop {
     if (call.anonymous) {
       return choose();
     }
-    if (core.hasTokenProvider && core.token == null) {
+    if (core.hasTokenProvider && core.root.token == null) {
       // Fetch the token first, so that a hung provider cannot block the shared topology load.
       return fetchToken(null, this::route);
     }
@@ -152,7 +155,7 @@ final class RetryLoop {
    */
   private Step<CallResult> renewEarly() {
     return Step.await(
-        new Effect.FetchToken(core.token, remaining() / 2),
+        new Effect.FetchToken(core.root.token, remaining() / 2),
         (fetched, failure) -> {
           throwIfAborted(failure);
           if (failure != null) {
@@ -267,7 +270,7 @@ final class RetryLoop {
   }
 
   private Step<CallResult> send(Endpoint node) {
-    String token = call.anonymous ? null : core.token;
+    String token = call.anonymous ? null : core.root.token;
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
     }
@@ -282,6 +285,8 @@ final class RetryLoop {
       core.requestRefresh.run();
     }
     attempts++;
+    attemptStartedAt = deadline - remaining;
+    resendsQuery = call.once && QueryFlows.mayResend(core, call);
     status = null;
     String method = call.operation.method();
     Request request = new Request(method, node, target, headers, body);
@@ -289,9 +294,11 @@ final class RetryLoop {
         isFinalAttempt()
             ? remaining
             : Math.min(remaining, core.options.retry().attemptTimeout().toNanos());
+    Long silence = silenceNanos();
+    long watched = call.outlastsTimeout ? LivenessWatch.WAIT_NANOS_MAX : allowed;
     return Step.await(
-        call.outlastsTimeout
-            ? new Effect.WatchedSend(request, call.timeoutNanos)
+        silence != null
+            ? new Effect.WatchedSend(request, silence, watched, core.probes)
             : new Effect.Send(request, allowed),
         (response, failure) -> {
           if (response != null) {
@@ -309,11 +316,20 @@ final class RetryLoop {
         });
   }
 
+  private boolean isRepeatable() {
+    return call.repeatable || resendsQuery;
+  }
+
+  private @Nullable Long silenceNanos() {
+    boolean mayFailOver = call.isLongRunning && isRepeatable() && limiter.hasUnlimitedFailover();
+    return LivenessWatch.silenceNanos(core, call, mayFailOver);
+  }
+
   /** Whether this attempt need not leave time for another one. */
   private boolean isFinalAttempt() {
     // Calls with their own retry limit, such as health checks, keep the attempt timeout.
     return call.isLongRunning
-        || (call.retriesMax == null && retries >= core.options.retry().retriesMax());
+        || (call.retriesMax == null && limiter.retries() >= core.options.retry().retriesMax());
   }
 
   private Step<CallResult> handleFailure(Endpoint node, TransportFailure failure) {
@@ -322,13 +338,14 @@ final class RetryLoop {
     boolean isStillRunning =
         call.isLongRunning
             && !call.outlastsTimeout
+            && (silenceNanos() == null || remaining() <= TIMER_RESOLUTION_NANOS)
             && failure.kind() == TransportFailure.Kind.TIMEOUT;
     if (!failure.reused() && !poolWasBusy && !isStillRunning) {
       core.router.recordFailure(node);
       core.requestRefresh.run();
     }
     outcomeUnknown |= failure.sent() && call.writes;
-    boolean repeatable = call.repeatable || !failure.sent();
+    boolean repeatable = isRepeatable() || !failure.sent();
     String reason = failure.kind().value();
     if (failure.reused() && repeatable && !staleRetried) {
       // The server closed an idle connection. Retry immediately on a new one.
@@ -336,7 +353,9 @@ final class RetryLoop {
       notifyRetry(reason, 0);
       return attempt();
     }
-    return retryOrThrow(errorOf(node, failure), repeatable, reason, null);
+    avoid = node;
+    String cause = poolWasBusy ? RetryLimiter.QUEUE_TIMEOUT : reason;
+    return retryOrThrow(errorOf(node, failure), repeatable, reason, cause, null);
   }
 
   private CallException errorOf(Endpoint target, TransportFailure failure) {
@@ -404,7 +423,7 @@ final class RetryLoop {
     boolean retryable =
         isProblem
             ? flag.isBoolean() && flag.booleanValue()
-            : GATEWAY_STATUSES.contains(code) && call.repeatable;
+            : GATEWAY_STATUSES.contains(code) && isRepeatable();
     boolean certainlyNotDone = isProblem && (code == 503 || code == 507);
     if (call.writes && code >= 500 && !certainlyNotDone) {
       outcomeUnknown = true;
@@ -413,6 +432,7 @@ final class RetryLoop {
     // Access errors do not: they precede the idempotency lookup.
     boolean stillUnknown =
         outcomeUnknown && (retryable || code >= 500 || code == 401 || code == 403);
+    UpgradeHints.addTo(problem, call);
     ApiException error =
         ApiException.of(
             new ApiException.Facts(
@@ -434,25 +454,22 @@ final class RetryLoop {
       // Retry-After applies only if there is no other node to try.
       retryAfter = null;
     }
-    return retryOrThrow(error, retryable && !call.once, reason, retryAfter);
+    return retryOrThrow(
+        error, retryable && (!call.once || resendsQuery), reason, reason, retryAfter);
   }
 
   /** Backs off and retries, or throws if no retry is allowed. */
   private Step<CallResult> retryOrThrow(
-      CallException error, boolean repeatable, String reason, @Nullable Long retryAfter) {
+      CallException error,
+      boolean repeatable,
+      String reason,
+      String cause,
+      @Nullable Long retryAfter) {
     if (!repeatable) {
       throw error;
     }
-    RetryPolicy policy = core.options.retry();
-    int retriesMax = call.retriesMax == null ? policy.retriesMax() : call.retriesMax;
-    long remaining = remaining();
-    if (retries >= retriesMax) {
-      throw error;
-    }
-    retries++;
-    long wait = waitNanos(core, retries, retryAfter);
-    // Fail now if the backoff would outlast the deadline.
-    if (wait >= remaining || !core.options.budget().spend()) {
+    Long wait = limiter.nextWaitNanos(List.of(cause), retryAfter, attemptStartedAt, deadline);
+    if (wait == null) {
       throw error;
     }
     notifyRetry(reason, wait);
@@ -464,22 +481,6 @@ final class RetryLoop {
           lastError = error;
           return attempt();
         });
-  }
-
-  /** The delay before a retry (counted from 1), which is at least Retry-After. */
-  static long waitNanos(Core core, int retry, @Nullable Long retryAfter) {
-    long backoff = backoffNanos(core, core.options.retry(), retry);
-    return retryAfter == null ? backoff : Math.max(backoff, retryAfter);
-  }
-
-  /** Exponential backoff with full jitter. */
-  static long backoffNanos(Core core, RetryPolicy policy, int retry) {
-    // Limit the exponent; 32 doublings reach any cap.
-    double cap =
-        Math.min(
-            (double) policy.backoffMax().toNanos(),
-            policy.backoffBase().toNanos() * Math.pow(2, Math.min(retry - 1, 32)));
-    return (long) (core.uniform.getAsDouble() * cap);
   }
 
   /** The target of a 421 redirect, or null if it is invalid or the redirect limit is reached. */

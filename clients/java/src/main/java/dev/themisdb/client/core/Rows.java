@@ -33,6 +33,7 @@ public final class Rows<T> {
   private final QueryOptions options;
   final int pageSize;
   private final ArrayDeque<JsonNode> buffer = new ArrayDeque<>();
+  private @Nullable Call opening;
   private boolean begun;
   private boolean closed;
   private long received;
@@ -87,6 +88,12 @@ public final class Rows<T> {
    */
   public void enableKeepAlive(Object reader, CursorKeepAlive keepAlive) {
     renewal = new CursorRenewal(idleTtl(), reader, keepAlive);
+  }
+
+  /** Fetches the first page with this call instead of a query. */
+  synchronized Rows<T> openedBy(Call call) {
+    opening = call;
+    return this;
   }
 
   /** Takes the first page from a request that was sent elsewhere. */
@@ -175,7 +182,9 @@ public final class Rows<T> {
       return null;
     }
     if (!begun) {
-      return QueryFlows.queryCall(core, Operation.QUERY_AQL, text, params, options, size);
+      return opening != null
+          ? opening
+          : QueryFlows.queryCall(core, Operation.QUERY_AQL, text, params, options, size);
     }
     if (cursor == null) {
       return null;

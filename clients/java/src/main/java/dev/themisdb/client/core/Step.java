@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import dev.themisdb.client.errors.ThemisException;
+import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -152,5 +153,21 @@ public abstract sealed class Step<T> {
     }
     end.accept(null);
     return step;
+  }
+
+  /** Runs a flow for each item in turn, and counts those that yield true. */
+  static <I> Step<Long> countEach(
+      Iterator<I> items, Function<I, Step<Boolean>> flow, long initial) {
+    long count = initial;
+    // A loop, so that flows which end at once do not deepen the stack.
+    while (items.hasNext()) {
+      Step<Boolean> step = flow.apply(items.next());
+      if (!(step instanceof Done<Boolean> done)) {
+        long before = count;
+        return step.then(counts -> countEach(items, flow, counts ? before + 1 : before));
+      }
+      count += done.value ? 1 : 0;
+    }
+    return done(count);
   }
 }

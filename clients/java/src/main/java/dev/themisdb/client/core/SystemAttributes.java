@@ -105,7 +105,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
     return RowKeys.of(key.toString());
   }
 
-  private static Json.Encoded extract(Json.Encoded encoded, Map<String, JsonNode> attributes) {
+  static Json.Encoded extract(Json.Encoded encoded, Map<String, JsonNode> attributes) {
     // Most documents have no such attribute and need not be parsed.
     return new String(encoded.json(), StandardCharsets.ISO_8859_1).contains("\"_")
         ? EncodedFields.extract(encoded, Set.of(KEY, ID, REV), attributes)

@@ -54,7 +54,7 @@ final class TopologyLoad {
     Operation operation = Operation.GET_TOPOLOGY;
     Map<String, String> headers = new LinkedHashMap<>(core.headers);
     headers.put("X-Request-Id", Core.newId());
-    String token = core.token;
+    String token = core.root.token;
     if (token != null) {
       headers.put("Authorization", "Bearer " + token);
     }

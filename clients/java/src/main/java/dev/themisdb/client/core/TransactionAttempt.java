@@ -87,7 +87,7 @@ public final class TransactionAttempt {
       @Nullable CascadeTiming cascades,
       boolean isManaged,
       @Nullable String reservation) {
-    if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.equals(core))) {
+    if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.root.equals(core.root))) {
       throw new ConfigurationException(
           "transactions cannot be nested: pass the open transaction on instead");
     }

@@ -12,6 +12,7 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
 import dev.themisdb.client.generated.CollectionSchema;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -95,21 +96,19 @@ public final class TransactionFlows {
   }
 
   private <T> Step<Optional<T>> get(Address address, TypeReference<T> type) {
+    return attempt.isReadOnly
+        ? attempt
+            .snapshot()
+            .then(token -> readAll(List.of(address), new TransactionBuffer(json), token, type))
+            .map(all -> all.get(0))
+        : document(address).map(found -> found.map(one -> decode(one, address, buffer, type)));
+  }
+
+  private <T> T decode(
+      ObjectNode document, Address address, TransactionBuffer source, TypeReference<T> type) {
     Urn urn = address.urn();
-    TransactionBuffer source = attempt.isReadOnly ? new TransactionBuffer(json) : buffer;
-    Step<Optional<ObjectNode>> read =
-        attempt.isReadOnly
-            ? attempt
-                .snapshot()
-                .then(token -> readAll(List.of(address), source, token))
-                .map(all -> all.get(0))
-            : document(address);
-    return read.map(
-        found -> {
-          Address named = Objects.requireNonNullElse(source.address(urn.toString()), address);
-          return found.map(
-              document -> json.decoder.document(document, type, named, () -> source.version(urn)));
-        });
+    Address named = Objects.requireNonNullElse(source.address(urn.toString()), address);
+    return json.decoder.document(document, type, named, () -> source.version(urn));
   }
 
   /**
@@ -119,28 +118,53 @@ public final class TransactionFlows {
    * @return the documents in input order
    */
   public Step<List<Optional<ObjectNode>>> batchGet(Collection<?> keys) {
+    return batchGet(keys, new ClassReference<>(ObjectNode.class));
+  }
+
+  <T> Step<List<Optional<T>>> batchGet(Collection<?> keys, TypeReference<T> type) {
+    // Snapshot reads are already repeatable, so they are neither recorded nor limited.
+    return callWithKeys(
+        keys,
+        wanted ->
+            attempt.isReadOnly
+                ? attempt
+                    .snapshot()
+                    .then(token -> readAll(wanted, new TransactionBuffer(json), token, type))
+                : readAll(wanted, buffer, null, type));
+  }
+
+  /** Buffers deletes, and counts the entities that existed. */
+  Step<Long> deleteAll(Collection<?> keys) {
+    attempt.checkWritable();
+    return callWithKeys(
+        keys,
+        wanted ->
+            readAll(wanted, buffer, null, new ClassReference<>(ObjectNode.class))
+                .map(
+                    found -> {
+                      wanted.forEach(buffer::delete);
+                      return found.stream().filter(Optional::isPresent).count();
+                    }));
+  }
+
+  private <T> Step<T> callWithKeys(Collection<?> keys, Function<List<Address>, Step<T>> next) {
     List<CharSequence> given = BatchAddressing.keys(keys);
     return call(
         template ->
             RowKeys.resolver(core, template, given)
-                .then(
-                    resolver -> {
-                      List<Address> wanted =
-                          given.stream()
-                              .map(key -> Address.of(template, resolver.apply(key)))
-                              .toList();
-                      // Snapshot reads are already repeatable, so they are neither recorded nor
-                      // limited.
-                      return attempt.isReadOnly
-                          ? attempt
-                              .snapshot()
-                              .then(token -> readAll(wanted, new TransactionBuffer(json), token))
-                          : readAll(wanted, buffer, null);
-                    }));
+                .map(
+                    resolver ->
+                        given.stream()
+                            .map(key -> Address.of(template, resolver.apply(key)))
+                            .toList())
+                .then(next));
   }
 
-  private Step<List<Optional<ObjectNode>>> readAll(
-      List<Address> wanted, TransactionBuffer into, @Nullable String snapshot) {
+  private <T> Step<List<Optional<T>>> readAll(
+      List<Address> wanted,
+      TransactionBuffer into,
+      @Nullable String snapshot,
+      TypeReference<T> type) {
     List<Urn> unread =
         wanted.stream().map(Address::urn).filter(urn -> !into.knows(urn)).distinct().toList();
     if (snapshot == null) {
@@ -154,7 +178,12 @@ public final class TransactionFlows {
               }
               result.ok().forEach(into::recordRead);
               result.missing().forEach(urn -> into.recordRead(urn, 0, null));
-              return wanted.stream().map(one -> Optional.ofNullable(into.document(one))).toList();
+              return wanted.stream()
+                  .map(
+                      one ->
+                          Optional.ofNullable(into.document(one))
+                              .map(found -> decode(found, one, into, type)))
+                  .toList();
             });
   }
 
@@ -192,7 +221,7 @@ public final class TransactionFlows {
   public Step<String> insert(Object document) {
     attempt.checkWritable();
     Json.Encoded encoded = SystemAttributes.encodeWithKey(json, document);
-    boolean isFetched = json.fetchedKeys.find(document) != null;
+    boolean isFetched = json.fetchedKeys.isCopy(document);
     return call(
         template -> {
           SystemAttributes attributes = SystemAttributes.of(json, encoded, template);
@@ -266,6 +295,46 @@ public final class TransactionFlows {
                 .map(
                     valid -> {
                       buffer.delete(address);
+                      return true;
+                    }));
+  }
+
+  /** Buffers a delete, and yields whether the entity existed. */
+  Step<Boolean> deleteExisting(String key, WriteOptions options) {
+    EntityFlows.rejectIfAbsent(options);
+    return write(
+        key,
+        options,
+        (template, address) ->
+            document(address)
+                .map(
+                    found -> {
+                      buffer.delete(address);
+                      return found.isPresent();
+                    }));
+  }
+
+  /** Buffers puts under the documents' own keys, primary keys or new UUIDs. */
+  Step<Long> putAll(Iterator<Json.Encoded> documents) {
+    attempt.checkWritable();
+    return call(
+        template -> Step.countEach(documents, document -> putByOwnKey(template, document), 0));
+  }
+
+  private Step<Boolean> putByOwnKey(Urn template, Json.Encoded document) {
+    SystemAttributes own = SystemAttributes.of(json, document, template);
+    Step<Address> target =
+        own.address() != null
+            ? Step.done(own.address())
+            : primaryKey(own.document())
+                .map(
+                    key -> Address.of(template, key.orElseGet(() -> UUID.randomUUID().toString())));
+    return target.then(
+        address ->
+            validatePatch(address)
+                .map(
+                    valid -> {
+                      buffer.put(address, own.document());
                       return true;
                     }));
   }

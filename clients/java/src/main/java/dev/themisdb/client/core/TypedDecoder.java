@@ -26,6 +26,7 @@ import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -74,6 +75,14 @@ final class TypedDecoder {
 
   /** Converts a row that is a stored document or a count. */
   <T> T row(JsonNode row, TypeReference<T> type) {
+    if (type instanceof DocumentType && row instanceof ObjectNode document) {
+      Set<String> wanted = filledFields(type);
+      for (String name : List.of("_key", "_id", "_rev")) {
+        if (!wanted.contains(name) || document.path(name).isNull()) {
+          document.remove(name);
+        }
+      }
+    }
     return convert(row, type, strict);
   }
 
@@ -94,9 +103,9 @@ final class TypedDecoder {
    */
   <T> T document(
       ObjectNode document, TypeReference<T> type, Address address, LongSupplier version) {
-    Set<String> fields = declaredFields(type);
+    Set<String> fields = filledFields(type);
     String key = SystemAttributes.keyOf(address);
-    boolean isOfHandle = type instanceof HandleType;
+    boolean isOfHandle = type instanceof HandleType || type instanceof DocumentType;
     boolean fills = isOfHandle || fillKeys == null || fillKeys;
     if (fills && fields.contains("_key")) {
       // A new object, which FetchedKeys can tell from the caller's own string.
@@ -110,9 +119,20 @@ final class TypedDecoder {
     }
     T value = row(document, type);
     if (fillKeys == null && !isOfHandle && (fields.contains("_key") || fields.contains("_id"))) {
-      fetchedKeys.mark(value);
+      // The retained tree needs strings of its own, or the result's would never be collected.
+      for (String name : List.of("_key", "_id")) {
+        if (document.has(name)) {
+          document.put(name, String.valueOf(document.path(name).asText().toCharArray()));
+        }
+      }
+      fetchedKeys.mark(value, () -> row(document, type));
     }
     return value;
+  }
+
+  private Set<String> filledFields(TypeReference<?> type) {
+    Set<String> declared = declaredFields(type);
+    return declared.isEmpty() && type instanceof DocumentType ? Set.of("_key", "_rev") : declared;
   }
 
   /** Returns the JSON fields that a type or its subtypes read; empty for maps and trees. */

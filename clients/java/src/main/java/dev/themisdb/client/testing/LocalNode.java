@@ -2,6 +2,7 @@ package dev.themisdb.client.testing;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.ThemisClient;
+import dev.themisdb.client.core.LocalAttachment;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.io.File;
 import java.io.IOException;
@@ -33,8 +34,6 @@ import java.util.stream.Stream;
  */
 public final class LocalNode implements AutoCloseable {
 
-  private static final String PROGRAM = "themis-server";
-  private static final String VARIABLE = "THEMIS_SERVER";
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final long START_NANOS = Duration.ofMinutes(1).toNanos();
   private static final long STOP_S = 30;
@@ -69,8 +68,7 @@ public final class LocalNode implements AutoCloseable {
    * @throws ConfigurationException if the server is not installed or fails to start
    */
   public static LocalNode start(Map<String, ?> settings) {
-    String named = System.getenv(VARIABLE);
-    return start(named == null || named.isBlank() ? PROGRAM : named, settings);
+    return start(LocalAttachment.program(), settings);
   }
 
   /**
@@ -100,12 +98,7 @@ public final class LocalNode implements AutoCloseable {
       node = new LocalNode(builder.start(), directory);
     } catch (IOException e) {
       remove(directory);
-      throw new ConfigurationException(
-          "cannot run "
-              + program
-              + ": install it with `pip install themis-server`, or set "
-              + VARIABLE
-              + " to its path");
+      throw LocalAttachment.notInstalled(program);
     }
     // Stop the node even if it is never closed.
     Runtime.getRuntime().addShutdownHook(node.atExit);

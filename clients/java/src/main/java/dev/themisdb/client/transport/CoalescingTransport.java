@@ -1,5 +1,7 @@
 package dev.themisdb.client.transport;
 
+import dev.themisdb.client.core.ActiveCalls;
+import dev.themisdb.client.core.BlockingTasks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.function.Consumer;
 public final class CoalescingTransport implements Transport {
 
   private final HttpTransport transport;
+  private final ActiveCalls calls = new ActiveCalls();
   private final ConcurrentHashMap<Endpoint, NodeQueue> queues = new ConcurrentHashMap<>();
 
   /**
@@ -31,6 +34,18 @@ public final class CoalescingTransport implements Transport {
 
   @Override
   public Response send(Request request, Duration timeout)
+      throws TransportFailure, InterruptedException {
+    if (!calls.enter()) {
+      throw HttpTransport.closedFailure();
+    }
+    try {
+      return dispatch(request, timeout);
+    } finally {
+      calls.leave();
+    }
+  }
+
+  private Response dispatch(Request request, Duration timeout)
       throws TransportFailure, InterruptedException {
     NodeQueue queue = queueOf(request);
     if (!mayShare(request) || Thread.currentThread().isInterrupted()) {
@@ -65,9 +80,13 @@ public final class CoalescingTransport implements Transport {
 
   @Override
   public CompletableFuture<Response> sendAsync(Request request, Duration timeout) {
+    if (!calls.enter()) {
+      return CompletableFuture.failedFuture(HttpTransport.closedFailure());
+    }
     NodeQueue queue = queueOf(request);
     long deadline = System.nanoTime() + timeout.toNanos();
     CompletableFuture<Response> response = new CompletableFuture<>();
+    var unusedEnd = response.whenComplete((received, error) -> calls.leave());
     if (!mayShare(request)) {
       sendAlone(queue, request, deadline, response);
       return response;
@@ -94,7 +113,8 @@ public final class CoalescingTransport implements Transport {
                   } else if (!response.isDone()) {
                     sendAlone(queue, request, deadline, response);
                   }
-                });
+                },
+                BlockingTasks.THREADS);
     return result;
   }
 
@@ -136,9 +156,8 @@ public final class CoalescingTransport implements Transport {
 
   @Override
   public void close() {
-    // Calls that began before must not miss the pool only because their sender is not awake yet.
-    queues.values().forEach(NodeQueue::flush);
-    transport.close();
+    // Queued calls still need the pool.
+    var unused = calls.close().thenRun(transport::close);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.themisdb.client.transport;
 
+import dev.themisdb.client.core.ActiveCalls;
+import dev.themisdb.client.core.BlockingTasks;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.transport.TransportFailure.Kind;
 import java.io.IOException;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>At most {@code poolSize} pooled connections per node are in use at once; further requests
  * queue within their timeout. Long polls are exempt. Redirects, proxies and cookies are disabled.
  *
- * <p>A closed transport rejects requests. Idle connections are released immediately on Java 21 and
- * later, and by garbage collection on earlier versions.
+ * <p>A closed transport rejects new requests and completes the others. Its connections are then
+ * released immediately on Java 21 and later, and by garbage collection on earlier versions.
  */
 public final class HttpTransport implements Transport {
 
@@ -35,7 +37,7 @@ public final class HttpTransport implements Transport {
   private final ConcurrentHashMap<Endpoint, ConnectionLimiter> limiters = new ConcurrentHashMap<>();
   private @Nullable HttpClient plainClient;
   private @Nullable HttpClient tlsClient;
-  private volatile boolean closed;
+  private final ActiveCalls calls = new ActiveCalls();
 
   /**
    * Creates a transport.
@@ -60,6 +62,18 @@ public final class HttpTransport implements Transport {
 
   @Override
   public Response send(Request request, Duration timeout)
+      throws TransportFailure, InterruptedException {
+    if (!calls.enter()) {
+      throw closedFailure();
+    }
+    try {
+      return dispatch(request, timeout);
+    } finally {
+      calls.leave();
+    }
+  }
+
+  private Response dispatch(Request request, Duration timeout)
       throws TransportFailure, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     ConnectionLimiter limiter = limiter(request.endpoint());
@@ -87,12 +101,11 @@ public final class HttpTransport implements Transport {
   CompletableFuture<Response> sendAsync(Request request, Duration timeout, @Nullable Batch batch) {
     long deadline = System.nanoTime() + timeout.toNanos();
     CompletableFuture<Response> result = new CompletableFuture<>();
-    ConnectionLimiter limiter;
-    try {
-      limiter = limiter(request.endpoint());
-    } catch (TransportFailure e) {
-      return CompletableFuture.failedFuture(e);
+    if (!calls.enter()) {
+      return CompletableFuture.failedFuture(closedFailure());
     }
+    var unusedEnd = result.whenComplete((response, error) -> calls.leave());
+    ConnectionLimiter limiter = limiter(request.endpoint());
     CompletableFuture<Boolean> permit = bypassesPool(request) ? null : limiter.acquire();
     if (permit == null) {
       begin(request, batch, deadline, limiter, result);
@@ -109,9 +122,8 @@ public final class HttpTransport implements Transport {
                   } else if (error instanceof TimeoutException) {
                     limiter.forget(permit);
                     // Leave the JVM's shared timer thread.
-                    result
-                        .defaultExecutor()
-                        .execute(() -> result.completeExceptionally(poolTimeout(request)));
+                    BlockingTasks.THREADS.execute(
+                        () -> result.completeExceptionally(poolTimeout(request)));
                   }
                 });
     return result;
@@ -127,13 +139,13 @@ public final class HttpTransport implements Transport {
     Request whole = batch == null ? request : batch.seal();
     if (result.isDone() || whole == null) {
       release(limiter, request);
+      result.cancel(false);
       return;
     }
     Exchange exchange = new Exchange(whole, batch, deadline, limiter.takeIdle());
     CompletableFuture<HttpResponse<byte[]>> sent;
     try {
-      sent =
-          client(request.endpoint()).sendAsync(buildRequest(whole, exchange, deadline), exchange);
+      sent = start(whole, exchange, deadline);
     } catch (RuntimeException e) {
       release(limiter, request);
       result.completeExceptionally(e);
@@ -157,6 +169,25 @@ public final class HttpTransport implements Transport {
                 sent.cancel(true);
               }
             });
+  }
+
+  /**
+   * HttpClient.sendAsync completes on the common pool, which the application may keep busy. So each
+   * connection in use has a thread.
+   */
+  private CompletableFuture<HttpResponse<byte[]>> start(
+      Request request, Exchange exchange, long deadline) {
+    HttpClient client = client(request.endpoint());
+    HttpRequest built = buildRequest(request, exchange, deadline);
+    return BlockingTasks.start(
+        () -> {
+          try {
+            return client.send(built, exchange);
+          } catch (IOException e) {
+            // HttpClient.send wraps the failure, which hides its class.
+            throw e.getCause() instanceof Exception cause ? cause : e;
+          }
+        });
   }
 
   int poolSize() {
@@ -215,10 +246,11 @@ public final class HttpTransport implements Transport {
     }
   }
 
-  private ConnectionLimiter limiter(Endpoint endpoint) throws TransportFailure {
-    if (closed) {
-      throw new TransportFailure(Kind.CONNECT, "the transport is closed", false);
-    }
+  static TransportFailure closedFailure() {
+    return new TransportFailure(Kind.CONNECT, "the transport is closed", false);
+  }
+
+  private ConnectionLimiter limiter(Endpoint endpoint) {
     ConnectionLimiter known = limiters.get(endpoint);
     return known != null
         ? known
@@ -251,7 +283,10 @@ public final class HttpTransport implements Transport {
 
   @Override
   public void close() {
-    closed = true;
+    var unused = calls.close().thenRun(this::shutDown);
+  }
+
+  private void shutDown() {
     HttpClient plain;
     HttpClient tls;
     synchronized (this) {

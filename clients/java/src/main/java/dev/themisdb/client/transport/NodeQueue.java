@@ -32,8 +32,6 @@ final class NodeQueue {
   private final Endpoint endpoint;
   private final Set<Part> queued = new LinkedHashSet<>();
 
-  private final Object sending = new Object();
-
   /** Queued or in flight. */
   private int calls;
 
@@ -107,14 +105,12 @@ final class NodeQueue {
   }
 
   /** Hands the queued calls to the pool, as far as there is room. */
-  void flush() {
-    synchronized (sending) {
-      for (Batch batch : take()) {
-        try {
-          send(batch);
-        } catch (RuntimeException | Error e) {
-          batch.failRest(e);
-        }
+  private void flush() {
+    for (Batch batch : take()) {
+      try {
+        send(batch);
+      } catch (RuntimeException | Error e) {
+        batch.failRest(e);
       }
     }
   }

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Test;
 /** A long statement is awaited only while its node is alive. */
 class LivenessWatchTest {
 
-  private static final Effect.WatchedSend STATEMENT =
+  private final Effect.WatchedSend watched =
       new Effect.WatchedSend(
           new Request("POST", Endpoint.parse("http://a"), "/query/aql", Map.of(), new byte[0]),
-          300_000_000L);
+          300_000_000L,
+          LivenessWatch.WAIT_NANOS_MAX,
+          new LivenessProbes());
 
   /** Finishes the statement at the tenth probe, unless it hangs before. */
   private static final class SlowNode implements Transport {
@@ -60,13 +62,13 @@ class LivenessWatchTest {
 
   @Test
   void nodeThatAnswersProbesIsAwaited() throws Exception {
-    assertEquals(201, LivenessWatch.send(new SlowNode(100), STATEMENT).status());
+    assertEquals(201, LivenessWatch.send(new SlowNode(100), watched).status());
   }
 
   @Test
   void nodeThatHangsIsNoticedAndTheRequestAborted() {
     SlowNode node = new SlowNode(2);
-    var failure = assertThrows(TransportFailure.class, () -> LivenessWatch.send(node, STATEMENT));
+    var failure = assertThrows(TransportFailure.class, () -> LivenessWatch.send(node, watched));
     assertEquals(TransportFailure.Kind.TIMEOUT, failure.kind());
     assertTrue(failure.sent());
     assertThrows(CancellationException.class, () -> node.statement.get(30, TimeUnit.SECONDS));

@@ -20,7 +20,7 @@ class RetryTest {
   }
 
   private static double waitMs(double random, int retry) {
-    return RetryLoop.waitNanos(core(random), retry, null) / 1e6;
+    return RetryLimiter.waitNanos(core(random), retry, null) / 1e6;
   }
 
   @Test
@@ -34,8 +34,8 @@ class RetryTest {
 
   @Test
   void backoffRespectsRetryAfter() {
-    assertEquals(7_000_000L, RetryLoop.waitNanos(core(0), 1, 7_000_000L));
-    assertTrue(RetryLoop.waitNanos(core(0.9), 1, 7_000_000L) > 7_000_000L);
+    assertEquals(7_000_000L, RetryLimiter.waitNanos(core(0), 1, 7_000_000L));
+    assertTrue(RetryLimiter.waitNanos(core(0.9), 1, 7_000_000L) > 7_000_000L);
   }
 
   @Test

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -205,5 +207,38 @@ class CoalescingTransportTest {
   void onlyCallsWithTheSameCredentialsShareARequest() throws Exception {
     call("a", "stranger", "c");
     assertEquals(Set.of(List.of("a", "c"), List.of("stranger")), nextTwo());
+  }
+
+  @Test
+  void queuedCallsAreSentAfterClose() throws Exception {
+    var calls = call("a", "b", "c", "queued");
+    Received batch = next();
+    transport.close();
+    assertFalse(failure(call("late").get(0)).sent());
+    batch.answerOnly(0);
+    next().respond(200, "");
+    assertEquals(200, calls.get(3).get().status());
+  }
+
+  @Test
+  void responsesAndFailuresArriveWhileTheCommonPoolIsBusy() throws Exception {
+    Semaphore gate = new Semaphore(0);
+    int blockers = 4 * ForkJoinPool.getCommonPoolParallelism();
+    for (int i = 0; i < blockers; i++) {
+      ForkJoinPool.commonPool().execute(gate::acquireUninterruptibly);
+    }
+    try {
+      var alone = call("alone");
+      next().respond(200, "");
+      assertEquals(200, alone.get(0).get().status());
+      var calls = call("a", "b");
+      Received batch = next();
+      batch.answerOnly(0);
+      assertEquals(404, calls.get(0).get().status());
+      batch.socket().close();
+      assertEquals(Kind.LOST, failure(calls.get(1)).kind());
+    } finally {
+      gate.release(blockers);
+    }
   }
 }

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -60,6 +62,8 @@ public final class Adapter {
     "jobs",
     "scripts",
     "many_shards",
+    "concurrency",
+    "upgrade_hints",
     "change_images",
     "search",
     "schemas",
@@ -72,7 +76,7 @@ public final class Adapter {
     "changes"
   };
 
-  private record Client(AutoCloseable client, Recorder recorder) {}
+  private record Client(AutoCloseable client, Recorder recorder, Semaphore poolRelease) {}
 
   private final Map<String, Client> clients = new ConcurrentHashMap<>();
   private final Map<String, AutoCloseable> iterators = new ConcurrentHashMap<>();
@@ -149,7 +153,9 @@ public final class Adapter {
       }
       case "closeClient" -> {
         // Keep the entry, because some cases call a closed client.
-        clients.get(command.get("client").textValue()).client.close();
+        Client closing = clients.get(command.get("client").textValue());
+        closing.client.close();
+        closing.poolRelease.release(ForkJoinPool.getCommonPoolParallelism());
         succeed(id, Wire.object());
       }
       default -> throw new Unsupported("the command " + command.get("do"));
@@ -169,13 +175,20 @@ public final class Adapter {
 
   private void createClient(long id, JsonNode command) {
     boolean async = command.path("mode").asText("sync").equals("async");
-    JsonNode options = command.get("options");
+    ObjectNode options = (ObjectNode) command.get("options");
+    Semaphore poolRelease = new Semaphore(0);
+    if (options.path("busy_thread_pool").asBoolean()) {
+      for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
+        ForkJoinPool.commonPool().execute(poolRelease::acquireUninterruptibly);
+      }
+    }
+    options.remove("busy_thread_pool");
     Recorder recorder = new Recorder();
     AutoCloseable client =
         async
             ? ClientOptions.apply(AsyncThemisClient.builder(), options, recorder).build()
             : ClientOptions.apply(ThemisClient.builder(), options, recorder).build();
-    clients.put(command.get("client").textValue(), new Client(client, recorder));
+    clients.put(command.get("client").textValue(), new Client(client, recorder, poolRelease));
     succeed(id, Wire.object());
   }
 

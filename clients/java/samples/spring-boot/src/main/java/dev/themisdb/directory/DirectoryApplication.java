@@ -1,11 +1,9 @@
 package dev.themisdb.directory;
 
-import dev.themisdb.client.CollectionHandle;
-import dev.themisdb.client.CollectionSettings;
 import dev.themisdb.client.CreateIndexOptions;
-import dev.themisdb.client.DatetimeFormat;
-import dev.themisdb.client.ThemisClient;
-import dev.themisdb.client.TypedCollection;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.DocumentCollection;
+import dev.themisdb.client.Themis;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
@@ -20,23 +18,18 @@ public class DirectoryApplication {
     SpringApplication.run(DirectoryApplication.class, args);
   }
 
-  /** One client serves the whole application; Spring closes it on shutdown. */
+  /** One database serves the whole application; Spring closes it on shutdown. */
   @Bean
-  ThemisClient themis(@Value("${themis.url}") List<String> urls) {
-    return ThemisClient.builder()
-        .endpoints(urls)
-        .namespace("directory")
-        .datetimes(DatetimeFormat.MILLISECONDS)
-        .build();
+  Database themis(@Value("${themis.url}") String url) {
+    return Themis.connect(url);
   }
 
   /** Creates the collection and its indexes if they are missing. */
   @Bean
-  TypedCollection<User> users(ThemisClient db) {
-    CollectionHandle users = db.collection("users");
-    users.create("document", CollectionSettings.builder().existOk(true).build());
+  DocumentCollection<User> users(Database db) {
+    DocumentCollection<User> users = db.collection("users", User.class);
     users.createIndex(List.of("email"), CreateIndexOptions.builder().unique(true).build());
     users.createIndex(List.of("number"));
-    return users.as(User.class);
+    return users;
   }
 }

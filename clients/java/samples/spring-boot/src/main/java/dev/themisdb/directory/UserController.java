@@ -1,10 +1,10 @@
 package dev.themisdb.directory;
 
+import dev.themisdb.client.Database;
+import dev.themisdb.client.DocumentCollection;
 import dev.themisdb.client.DocumentPage;
 import dev.themisdb.client.Filters;
 import dev.themisdb.client.FindOptions;
-import dev.themisdb.client.ThemisClient;
-import dev.themisdb.client.TypedCollection;
 import dev.themisdb.client.Update;
 import dev.themisdb.client.WriteOptions;
 import jakarta.validation.Valid;
@@ -14,7 +14,6 @@ import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Positive;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -45,10 +44,10 @@ class UserController {
 
   record Transfer(long sender, long recipient, @Positive int amount) {}
 
-  private final ThemisClient db;
-  private final TypedCollection<User> users;
+  private final Database db;
+  private final DocumentCollection<User> users;
 
-  UserController(ThemisClient db, TypedCollection<User> users) {
+  UserController(Database db, DocumentCollection<User> users) {
     this.db = db;
     this.users = users;
   }
@@ -57,7 +56,7 @@ class UserController {
   @ResponseStatus(HttpStatus.CREATED)
   User create(@Valid @RequestBody NewUser body) {
     long number = db.nextValue("user_number");
-    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    Instant now = Instant.now();
     User user =
         new User(
             number, body.name(), body.email(), body.age(), body.phone(), now, 0, INITIAL_CREDITS);
@@ -95,16 +94,18 @@ class UserController {
   @DeleteMapping("/users/{number}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void delete(@PathVariable long number) {
-    users.delete(number).orElseThrow(UserController::notFound);
+    if (!users.delete(number)) {
+      throw notFound();
+    }
   }
 
   /** Moves credits. Any exception discards both updates. */
   @PostMapping("/transfers")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void transfer(@Valid @RequestBody Transfer body) {
-    db.runTransaction(
+    db.transaction(
         tx -> {
-          var accounts = tx.collection("users", User.class);
+          var accounts = tx.collection(users);
           User sender = accounts.update(body.sender(), new Update().inc("credits", -body.amount()));
           if (sender.credits() < 0) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, "Not enough credits");

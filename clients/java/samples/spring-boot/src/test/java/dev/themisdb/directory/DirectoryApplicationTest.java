@@ -8,7 +8,7 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import com.jayway.jsonpath.JsonPath;
-import dev.themisdb.client.TypedCollection;
+import dev.themisdb.client.Database;
 import dev.themisdb.client.testing.LocalNode;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +31,7 @@ class DirectoryApplicationTest {
   @AutoClose static final LocalNode NODE = LocalNode.start();
 
   @Autowired MockMvc mvc;
-  @Autowired TypedCollection<User> users;
+  @Autowired Database db;
 
   @DynamicPropertySource
   static void configure(DynamicPropertyRegistry properties) {
@@ -40,7 +40,7 @@ class DirectoryApplicationTest {
 
   @BeforeEach
   void clear() {
-    users.truncate();
+    db.admin().truncateCollection("users");
   }
 
   @Test

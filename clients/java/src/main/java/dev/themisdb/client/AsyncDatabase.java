@@ -1,0 +1,302 @@
+// Generated from Database by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.generated.QueryPlan;
+import dev.themisdb.client.generated.admin.AsyncAdmin;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * A connection to one namespace, from {@link Themis}. It is thread-safe: share one in the
+ * application, and close it at exit.
+ */
+public final class AsyncDatabase implements AutoCloseable {
+
+  private final AsyncThemisClient client;
+  private final AsyncFlowRunner runner;
+  private final Runnable onClose;
+
+  AsyncDatabase(AsyncThemisClient client, Runnable onClose) {
+    this.client = client;
+    this.runner = new AsyncFlowRunner(client);
+    this.onClose = onClose;
+  }
+
+  /**
+   * Returns the namespace.
+   *
+   * @return its name
+   */
+  public String namespace() {
+    return client.namespace();
+  }
+
+  /**
+   * Returns a collection of maps, without sending a request.
+   *
+   * @param name the collection's name
+   * @return the collection
+   */
+  public AsyncDocumentCollection<Map<String, Object>> collection(String name) {
+    return collection(name, new TypeReference<Map<String, Object>>() {});
+  }
+
+  /**
+   * Returns a typed collection, without sending a request.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> AsyncDocumentCollection<T> collection(String name, Class<T> type) {
+    return collection(name, ClassReference.ofDocument(type));
+  }
+
+  /**
+   * Returns a collection of a generic type, such as {@code Box<Line>}.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
+    var flows = new CollectionFlows<>(client.core(), name, type);
+    return new AsyncDocumentCollection<>(flows, runner);
+  }
+
+  /**
+   * Runs a query and fetches all rows. A query that writes is retried with an idempotency key, and
+   * applies once.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return the rows, as maps, lists and scalars
+   */
+  public CompletableFuture<QueryResult<Object>> query(String text, Map<String, ?> params) {
+    return query(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Runs a query, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> query(
+      String text, Map<String, ?> params, RowOptions<T> options) {
+    return client.query(text, options.type, params, options.query);
+  }
+
+  /**
+   * Runs a query and fetches its rows lazily. The iterator must be closed or exhausted.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return the rows, as maps, lists and scalars
+   */
+  public AsyncRowIterator<Object> stream(String text, Map<String, ?> params) {
+    return stream(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Streams a query, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return the rows
+   */
+  public <T> AsyncRowIterator<T> stream(String text, Map<String, ?> params, RowOptions<T> options) {
+    return client.stream(text, options.type, params, options.query);
+  }
+
+  /**
+   * Explains a query.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return its execution plan
+   */
+  public CompletableFuture<QueryPlan> explain(String text, Map<String, ?> params) {
+    return explain(text, params, QueryOptions.DEFAULT);
+  }
+
+  /**
+   * Explains a query, with options.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return its execution plan
+   */
+  public CompletableFuture<QueryPlan> explain(
+      String text, Map<String, ?> params, QueryOptions options) {
+    return client.explain(text, params, options);
+  }
+
+  /**
+   * Runs several statements as one transaction, in one request.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return the rows, as maps, lists and scalars
+   */
+  public CompletableFuture<QueryResult<Object>> runScript(String text, Map<String, ?> params) {
+    return runScript(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Runs a script, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> runScript(
+      String text, Map<String, ?> params, RowOptions<T> options) {
+    return client.runScript(text, options.type, params, options.query);
+  }
+
+  /**
+   * Runs a function in a serializable transaction. The function runs again after a conflict, so it
+   * should have no other effects. If it fails, nothing is written.
+   *
+   * @param <T> the result type
+   * @param function the body of the transaction
+   * @return the function's result, after the commit
+   */
+  public <T> CompletableFuture<T> transaction(
+      Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function) {
+    return transaction(function, TransactionOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a function in a serializable transaction, with options.
+   *
+   * @param <T> the result type
+   * @param function the body of the transaction
+   * @param options the options
+   * @return the function's result, after the commit
+   */
+  public <T> CompletableFuture<T> transaction(
+      Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
+      TransactionOptions options) {
+    CascadeTiming cascades =
+        Objects.requireNonNullElse(options.cascades(), CascadeTiming.IMMEDIATE);
+    return runner.transaction(function, options.withCascades(cascades));
+  }
+
+  /**
+   * Draws from a sequence.
+   *
+   * @param sequence the sequence's name
+   * @return 1, 2, 3 and so on
+   */
+  public CompletableFuture<Long> nextValue(String sequence) {
+    return nextValue(sequence, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Draws from a sequence, with options.
+   *
+   * @param sequence the sequence's name
+   * @param options the options
+   * @return 1, 2, 3 and so on
+   */
+  public CompletableFuture<Long> nextValue(String sequence, CallOptions options) {
+    return client.nextValue(sequence, options);
+  }
+
+  /**
+   * Opens one change feed for several collections. They need the option {@code changeImages}.
+   *
+   * @param collections their names
+   * @return the feed, which must be closed
+   */
+  public AsyncChangeFeed changes(List<String> collections) {
+    return changes(collections, ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * Opens one change feed for several collections, with options.
+   *
+   * @param collections their names
+   * @param options the options
+   * @return the feed, which must be closed
+   */
+  public AsyncChangeFeed changes(List<String> collections, ChangeFeedOptions options) {
+    return client.changes(collections, options);
+  }
+
+  /**
+   * Returns a view with other defaults. It shares the connections and the session, and closing it
+   * has no effect.
+   *
+   * @param options a namespace, a timeout, a consistency or a maximum lag; others are an error
+   * @return the view
+   */
+  public AsyncDatabase withOptions(ConnectOptions options) {
+    return new AsyncDatabase(client.view(options.viewDefaults()), () -> {});
+  }
+
+  /**
+   * Exports the session.
+   *
+   * @return a token for {@link #mergeSession} in another process
+   */
+  public String sessionToken() {
+    return client.sessionToken();
+  }
+
+  /**
+   * Makes later reads see everything that another session has seen.
+   *
+   * @param token the other's {@link #sessionToken}
+   */
+  public void mergeSession(String token) {
+    client.mergeSession(token);
+  }
+
+  /**
+   * Returns the administration of collections, users, jobs and the cluster.
+   *
+   * @return its methods
+   */
+  public AsyncAdmin admin() {
+    return new AsyncAdmin(client);
+  }
+
+  /**
+   * Returns the client underneath, for conditional batches and URNs.
+   *
+   * @return a client with the same connections and value encoding
+   */
+  public AsyncThemisClient client() {
+    return client;
+  }
+
+  /**
+   * Releases the connections, and a local node. An asynchronous database first waits, for up to its
+   * timeout, until the calls that were started have ended.
+   */
+  @Override
+  public void close() {
+    onClose.run();
+  }
+}

@@ -1,0 +1,94 @@
+// Generated from DatabaseTransaction by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.core.TransactionAttempt;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** One attempt at a transaction. Its writes take effect together, and its reads see them. */
+public final class AsyncDatabaseTransaction {
+
+  private final TransactionAttempt attempt;
+  private final AsyncFlowRunner runner;
+
+  AsyncDatabaseTransaction(TransactionAttempt attempt, AsyncFlowRunner runner) {
+    this.attempt = attempt;
+    this.runner = runner;
+  }
+
+  /**
+   * Returns a collection of maps, without sending a request.
+   *
+   * @param name the collection's name
+   * @return the collection
+   */
+  public AsyncDocumentCollection<Map<String, Object>> collection(String name) {
+    return collection(name, new TypeReference<Map<String, Object>>() {});
+  }
+
+  /**
+   * Returns a typed collection, without sending a request.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> AsyncDocumentCollection<T> collection(String name, Class<T> type) {
+    return collection(name, ClassReference.ofDocument(type));
+  }
+
+  /**
+   * Returns a collection of a generic type, such as {@code Box<Line>}.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
+    var flows = new CollectionFlows<>(runner.client().core(), name, type);
+    return new AsyncDocumentCollection<>(flows.within(attempt), runner);
+  }
+
+  /**
+   * Binds a collection to this transaction, keeping its type and namespace. Iteration, feeds,
+   * indexes, searches and time series are not supported there.
+   *
+   * @param <T> the document type
+   * @param collection a collection of the database
+   * @return the collection in this transaction
+   */
+  public <T> AsyncDocumentCollection<T> collection(AsyncDocumentCollection<T> collection) {
+    return new AsyncDocumentCollection<>(collection.flows.within(attempt), runner);
+  }
+
+  /**
+   * Runs a query in this transaction.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return the rows, as maps, lists and scalars
+   */
+  public CompletableFuture<QueryResult<Object>> query(String text, Map<String, ?> params) {
+    return query(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Runs a query, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> query(
+      String text, Map<String, ?> params, RowOptions<T> options) {
+    return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+}

@@ -1,0 +1,530 @@
+// Generated from DocumentCollection by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client;
+
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.core.StandaloneFlows;
+import dev.themisdb.client.generated.GraphPath;
+import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.SeriesFound;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A collection whose documents are maps, records or other classes that Jackson supports.
+ * Thread-safe.
+ *
+ * <p>Reads give a map the entries {@code _key} and {@code _rev}, and fill these fields of a class
+ * that declares them. They are never stored. A missing collection is empty, and the first write
+ * creates it.
+ *
+ * <p>Filters, updates and patches encode each value as its field does, and reject unknown fields.
+ *
+ * @param <T> the document type
+ */
+public final class AsyncDocumentCollection<T> {
+
+  final CollectionFlows<T> flows;
+  private final AsyncFlowRunner runner;
+
+  AsyncDocumentCollection(CollectionFlows<T> flows, AsyncFlowRunner runner) {
+    this.flows = flows;
+    this.runner = runner;
+  }
+
+  /**
+   * Returns the name.
+   *
+   * @return the collection's name
+   */
+  public String name() {
+    return flows.name();
+  }
+
+  /**
+   * Reads a document.
+   *
+   * @param key a string, a UUID or an integer
+   * @return the document, or empty if it is missing
+   */
+  public CompletableFuture<Optional<T>> get(Object key) {
+    return get(key, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads a document, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param options the options
+   * @return the document, or empty if it is missing
+   */
+  public CompletableFuture<Optional<T>> get(Object key, ReadOptions options) {
+    return runner.run(() -> flows.get(key, options));
+  }
+
+  /**
+   * Reads several documents.
+   *
+   * @param keys strings, UUIDs or integers
+   * @return one entry for each key, in order
+   */
+  public CompletableFuture<List<Optional<T>>> getMany(Collection<?> keys) {
+    return getMany(keys, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads several documents, with options.
+   *
+   * @param keys strings, UUIDs or integers
+   * @param options the options
+   * @return one entry for each key, in order
+   */
+  public CompletableFuture<List<Optional<T>>> getMany(Collection<?> keys, ReadOptions options) {
+    return runner.run(() -> flows.getMany(keys, options));
+  }
+
+  /**
+   * Creates a document. Its key is its {@code _key}, its primary key or a new UUID. Fails with
+   * {@code DuplicateKeyException} if the key exists.
+   *
+   * @param document the document
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> insert(T document) {
+    return insert(document, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a document, with options.
+   *
+   * @param document the document
+   * @param options the options
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> insert(T document, WriteOptions options) {
+    return runner.run(() -> flows.insert(document, options));
+  }
+
+  /**
+   * Creates or replaces a document. Its own {@code _key} and {@code _rev} have no effect; {@link
+   * WriteOptions#ifVersion(String)} makes the write conditional.
+   *
+   * @param key a string, a UUID or an integer
+   * @param document the document
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> put(Object key, T document) {
+    return put(key, document, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Creates or replaces a document, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param document the document
+   * @param options the options
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> put(Object key, T document, WriteOptions options) {
+    return runner.run(() -> flows.put(key, document, options));
+  }
+
+  /**
+   * Creates or replaces any number of documents. Their keys are chosen as by {@code insert}.
+   * Outside a transaction this is not atomic: {@code PutManyException} lists the documents that the
+   * server rejected.
+   *
+   * @param documents the documents
+   * @return the number written
+   */
+  public CompletableFuture<Long> putMany(Iterable<? extends T> documents) {
+    return putMany(documents, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates or replaces any number of documents, with options.
+   *
+   * @param documents the documents
+   * @param options the options
+   * @return the number written
+   */
+  public CompletableFuture<Long> putMany(Iterable<? extends T> documents, CallOptions options) {
+    return runner.run(() -> flows.putMany(documents, options));
+  }
+
+  /**
+   * Applies a JSON Merge Patch. Fails with {@code EntityNotFoundException} if the document is
+   * missing.
+   *
+   * @param key a string, a UUID or an integer
+   * @param changes the new values by field; null removes one
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> patch(Object key, Map<String, ?> changes) {
+    return patch(key, changes, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Applies a JSON Merge Patch, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param changes the new values by field; null removes one
+   * @param options the options
+   * @return the key and the revision
+   */
+  public CompletableFuture<DocumentWrite> patch(
+      Object key, Map<String, ?> changes, WriteOptions options) {
+    return runner.run(() -> flows.patch(key, changes, options));
+  }
+
+  /**
+   * Updates a document atomically. Fails with {@code EntityNotFoundException} if it is missing.
+   *
+   * @param key a string, a UUID or an integer
+   * @param update the changes
+   * @return the new document
+   */
+  public CompletableFuture<T> update(Object key, Update update) {
+    return update(key, update, UpdateOptions.DEFAULT);
+  }
+
+  /**
+   * Updates a document atomically, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param update the changes
+   * @param options the options
+   * @return the new document
+   */
+  public CompletableFuture<T> update(Object key, Update update, UpdateOptions options) {
+    return runner.run(() -> flows.update(key, update.toWire(), options.upsert, options.write));
+  }
+
+  /**
+   * Deletes a document.
+   *
+   * @param key a string, a UUID or an integer
+   * @return whether it existed
+   */
+  public CompletableFuture<Boolean> delete(Object key) {
+    return delete(key, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Deletes a document, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param options the options
+   * @return whether it existed
+   */
+  public CompletableFuture<Boolean> delete(Object key, WriteOptions options) {
+    return runner.run(() -> flows.delete(key, options));
+  }
+
+  /**
+   * Deletes documents by key. For a filter, use {@code deleteWhere}.
+   *
+   * @param keys strings, UUIDs or integers
+   * @return the number that existed
+   */
+  public CompletableFuture<Long> deleteMany(Collection<?> keys) {
+    return deleteMany(keys, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Deletes documents by key, with options.
+   *
+   * @param keys strings, UUIDs or integers
+   * @param options the options
+   * @return the number that existed
+   */
+  public CompletableFuture<Long> deleteMany(Collection<?> keys, CallOptions options) {
+    return runner.run(() -> flows.deleteMany(keys, options));
+  }
+
+  /**
+   * Finds documents. An empty filter matches all.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @return the matches, and the cursor of the next page
+   */
+  public CompletableFuture<DocumentPage<T>> find(Map<String, ?> filter) {
+    return find(filter, FindOptions.DEFAULT);
+  }
+
+  /**
+   * Finds documents, with options.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return the matches, and the cursor of the next page
+   */
+  public CompletableFuture<DocumentPage<T>> find(Map<String, ?> filter, FindOptions options) {
+    return runner.run(() -> flows.documents().find(filter, options));
+  }
+
+  /**
+   * Finds the first match.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @return the document, or empty if none matches
+   */
+  public CompletableFuture<Optional<T>> findOne(Map<String, ?> filter) {
+    return findOne(filter, FindOptions.DEFAULT);
+  }
+
+  /**
+   * Finds the first match, with options.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return the document, or empty if none matches
+   */
+  public CompletableFuture<Optional<T>> findOne(Map<String, ?> filter, FindOptions options) {
+    return runner.run(() -> flows.documents().findOne(filter, options));
+  }
+
+  /**
+   * Counts all documents.
+   *
+   * @return their number
+   */
+  public CompletableFuture<Long> count() {
+    return count(Map.of());
+  }
+
+  /**
+   * Counts the matches.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @return their number
+   */
+  public CompletableFuture<Long> count(Map<String, ?> filter) {
+    return runner.run(() -> flows.documents().count(filter, ReadOptions.DEFAULT));
+  }
+
+  /**
+   * Reads all documents lazily.
+   *
+   * @return an iterator, which must be closed or exhausted
+   */
+  public AsyncRowIterator<T> iterate() {
+    return iterate(Map.of());
+  }
+
+  /**
+   * Reads any number of matches lazily.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @return an iterator, which must be closed or exhausted
+   */
+  public AsyncRowIterator<T> iterate(Map<String, ?> filter) {
+    return new AsyncRowIterator<>(flows.standalone("iterate").iterate(filter), runner::run);
+  }
+
+  /**
+   * Updates all matches. The filter must not be empty.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param update the changes
+   * @return their number
+   */
+  public CompletableFuture<Long> updateWhere(Map<String, ?> filter, Update update) {
+    return updateWhere(filter, update, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Updates all matches, with options.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param update the changes
+   * @param options the options
+   * @return their number
+   */
+  public CompletableFuture<Long> updateWhere(
+      Map<String, ?> filter, Update update, CallOptions options) {
+    return runner.run(() -> flows.documents().writeWhere(filter, update.toWire(), options));
+  }
+
+  /**
+   * Deletes all matches. The filter must not be empty.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @return their number
+   */
+  public CompletableFuture<Long> deleteWhere(Map<String, ?> filter) {
+    return deleteWhere(filter, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Deletes all matches, with options.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return their number
+   */
+  public CompletableFuture<Long> deleteWhere(Map<String, ?> filter, CallOptions options) {
+    return runner.run(() -> flows.documents().writeWhere(filter, null, options));
+  }
+
+  /**
+   * Opens a change feed. It starts now.
+   *
+   * @return the feed, which must be closed
+   */
+  public AsyncDocumentFeed<T> changes() {
+    return changes(ChangeFeedOptions.DEFAULT);
+  }
+
+  /**
+   * Opens a change feed, with options.
+   *
+   * @param options the options
+   * @return the feed, which must be closed
+   */
+  public AsyncDocumentFeed<T> changes(ChangeFeedOptions options) {
+    StandaloneFlows<T> standalone = flows.standalone("changes");
+    ChangeFeedOptions stored = options.withFilter(standalone.feedFilter(options));
+    return new AsyncDocumentFeed<>(runner.client().changes(name(), stored), standalone::decode);
+  }
+
+  /**
+   * Creates an index unless it exists. It returns when the index is usable, and creates a missing
+   * collection with the model {@code document}.
+   *
+   * @param fields the paths of the fields
+   * @return the index
+   */
+  public CompletableFuture<Index> createIndex(List<String> fields) {
+    return createIndex(fields, CreateIndexOptions.DEFAULT);
+  }
+
+  /**
+   * Creates an index unless it exists, with options.
+   *
+   * @param fields the paths of the fields
+   * @param options the options
+   * @return the index
+   */
+  public CompletableFuture<Index> createIndex(List<String> fields, CreateIndexOptions options) {
+    return runner.run(() -> flows.standalone("createIndex").createIndex(fields, options));
+  }
+
+  /**
+   * Finds the matches that are nearest to a vector. An empty filter matches all.
+   *
+   * @param embedding the query vector
+   * @param filter the condition; see {@link Filters}
+   * @return the nearest first
+   */
+  public CompletableFuture<List<DocumentMatch<T>>> vectorSearch(
+      float[] embedding, Map<String, ?> filter) {
+    return vectorSearch(embedding, filter, VectorSearchOptions.DEFAULT);
+  }
+
+  /**
+   * Finds the matches that are nearest to a vector, with options.
+   *
+   * @param embedding the query vector
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return the nearest first
+   */
+  public CompletableFuture<List<DocumentMatch<T>>> vectorSearch(
+      float[] embedding, Map<String, ?> filter, VectorSearchOptions options) {
+    return runner.run(
+        () -> flows.standalone("vectorSearch").vectorSearch(embedding, filter, options));
+  }
+
+  /**
+   * Follows the edges of this collection.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @return the IDs of the vertices reached
+   */
+  public CompletableFuture<List<String>> graphTraverse(String start) {
+    return graphTraverse(start, GraphTraverseOptions.DEFAULT);
+  }
+
+  /**
+   * Follows the edges of this collection, with options.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @param options the options
+   * @return the IDs of the vertices reached
+   */
+  public CompletableFuture<List<String>> graphTraverse(String start, GraphTraverseOptions options) {
+    return runner.run(() -> flows.standalone("graphTraverse").graphTraverse(start, options));
+  }
+
+  /**
+   * Finds shortest paths along the edges of this collection.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @param end the ID of the last vertex
+   * @return the shortest first
+   */
+  public CompletableFuture<List<GraphPath>> graphPaths(String start, String end) {
+    return graphPaths(start, end, GraphPathsOptions.DEFAULT);
+  }
+
+  /**
+   * Finds shortest paths along the edges of this collection, with options.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @param end the ID of the last vertex
+   * @param options the options
+   * @return the shortest first
+   */
+  public CompletableFuture<List<GraphPath>> graphPaths(
+      String start, String end, GraphPathsOptions options) {
+    return runner.run(() -> flows.standalone("graphPaths").graphPaths(start, end, options));
+  }
+
+  /**
+   * Appends points to a time series.
+   *
+   * @param tags the tags that identify the series
+   * @param points each with a {@code time} and its values
+   * @return their number
+   */
+  public CompletableFuture<Long> appendPoints(
+      Map<String, String> tags, List<? extends Map<String, ?>> points) {
+    return appendPoints(tags, points, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points to a time series, with options.
+   *
+   * @param tags the tags that identify the series
+   * @param points each with a {@code time} and its values
+   * @param options the options
+   * @return their number
+   */
+  public CompletableFuture<Long> appendPoints(
+      Map<String, String> tags, List<? extends Map<String, ?>> points, CallOptions options) {
+    return runner.run(() -> flows.standalone("appendPoints").appendPoints(tags, points, options));
+  }
+
+  /**
+   * Reads the points of time series.
+   *
+   * @return the series
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints() {
+    return queryPoints(QueryPointsOptions.DEFAULT);
+  }
+
+  /**
+   * Reads the points of time series, with options.
+   *
+   * @param options the options
+   * @return the series
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints(QueryPointsOptions options) {
+    return runner.run(() -> flows.standalone("queryPoints").queryPoints(options));
+  }
+}

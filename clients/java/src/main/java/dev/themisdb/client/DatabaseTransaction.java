@@ -1,0 +1,90 @@
+package dev.themisdb.client;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.core.TransactionAttempt;
+import java.util.Map;
+
+/** One attempt at a transaction. Its writes take effect together, and its reads see them. */
+public final class DatabaseTransaction {
+
+  private final TransactionAttempt attempt;
+  private final FlowRunner runner;
+
+  DatabaseTransaction(TransactionAttempt attempt, FlowRunner runner) {
+    this.attempt = attempt;
+    this.runner = runner;
+  }
+
+  /**
+   * Returns a collection of maps, without sending a request.
+   *
+   * @param name the collection's name
+   * @return the collection
+   */
+  public DocumentCollection<Map<String, Object>> collection(String name) {
+    return collection(name, new TypeReference<Map<String, Object>>() {});
+  }
+
+  /**
+   * Returns a typed collection, without sending a request.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> DocumentCollection<T> collection(String name, Class<T> type) {
+    return collection(name, ClassReference.ofDocument(type));
+  }
+
+  /**
+   * Returns a collection of a generic type, such as {@code Box<Line>}.
+   *
+   * @param <T> the document type
+   * @param name the collection's name
+   * @param type the document type
+   * @return the collection
+   */
+  public <T> DocumentCollection<T> collection(String name, TypeReference<T> type) {
+    var flows = new CollectionFlows<>(runner.client().core(), name, type);
+    return new DocumentCollection<>(flows.within(attempt), runner);
+  }
+
+  /**
+   * Binds a collection to this transaction, keeping its type and namespace. Iteration, feeds,
+   * indexes, searches and time series are not supported there.
+   *
+   * @param <T> the document type
+   * @param collection a collection of the database
+   * @return the collection in this transaction
+   */
+  public <T> DocumentCollection<T> collection(DocumentCollection<T> collection) {
+    return new DocumentCollection<>(collection.flows.within(attempt), runner);
+  }
+
+  /**
+   * Runs a query in this transaction.
+   *
+   * @param text the AQL
+   * @param params the bind parameters
+   * @return the rows, as maps, lists and scalars
+   */
+  public QueryResult<Object> query(String text, Map<String, ?> params) {
+    return query(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Runs a query, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text the AQL
+   * @param params the bind parameters
+   * @param options the options
+   * @return the rows
+   */
+  public <T> QueryResult<T> query(String text, Map<String, ?> params, RowOptions<T> options) {
+    return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+}

@@ -1,0 +1,13 @@
+package dev.themisdb.client;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of writing one document.
+ *
+ * @param key its key
+ * @param rev its new {@code _rev}; null in a transaction, whose commit assigns it
+ * @param created whether the document is new; null for a put in a transaction, which does not read
+ *     it
+ */
+public record DocumentWrite(String key, @Nullable String rev, @Nullable Boolean created) {}

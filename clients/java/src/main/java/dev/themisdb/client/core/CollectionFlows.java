@@ -1,0 +1,282 @@
+package dev.themisdb.client.core;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.DeleteEntry;
+import dev.themisdb.client.DocumentWrite;
+import dev.themisdb.client.PutManyResult;
+import dev.themisdb.client.ReadOptions;
+import dev.themisdb.client.Urn;
+import dev.themisdb.client.WriteOptions;
+import dev.themisdb.client.WriteResult;
+import dev.themisdb.client.errors.ConfigurationException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts the flows of handles and transactions to the documents and results of a
+ * DocumentCollection, which documents the methods.
+ *
+ * @param <T> the document type
+ */
+public final class CollectionFlows<T> {
+
+  private static final Pattern UPDATE_OPERATOR =
+      Pattern.compile(
+          "\\$(set|unset|inc|mul|min|max|push|pull|pullAll|pop|addToSet|add_to_set|setOnInsert"
+              + "|set_on_insert|rename|currentDate|bit)");
+
+  final Core core;
+  final CollectionRef ref;
+  final TypeReference<T> type;
+  private final Json json;
+  private final @Nullable TransactionFlows transaction;
+
+  /** Creates the flows of a collection outside a transaction. */
+  public CollectionFlows(Core core, String name, TypeReference<T> type) {
+    this(
+        core,
+        new CollectionRef("document", core.options.namespace(), name, true),
+        new DocumentType<>(type),
+        null);
+  }
+
+  private CollectionFlows(
+      Core core, CollectionRef ref, TypeReference<T> type, @Nullable TransactionFlows transaction) {
+    this.core = core;
+    this.ref = ref;
+    this.type = type;
+    this.json = core.options.json();
+    this.transaction = transaction;
+  }
+
+  /** Returns the same collection inside a transaction. */
+  public CollectionFlows<T> within(TransactionAttempt attempt) {
+    if (!attempt.core.root.equals(core.root)) {
+      throw new ConfigurationException(
+          "the collection '" + name() + "' belongs to another connection than the transaction");
+    }
+    return new CollectionFlows<>(
+        attempt.core, ref, type, attempt.collection(null, name()).in(ref.namespace()));
+  }
+
+  /** Returns the collection's name. */
+  public String name() {
+    return ref.name();
+  }
+
+  /** Returns the flows by filter. */
+  public DocumentFlows<T> documents() {
+    return transaction == null ? new DocumentFlows<>(core, ref, type) : transaction.documents(type);
+  }
+
+  /** Returns the flows that transactions do not support; throws inside of one. */
+  public StandaloneFlows<T> standalone(String method) {
+    if (transaction != null) {
+      throw new ConfigurationException(
+          method + " is not supported in a transaction: use find or query, or call it outside");
+    }
+    return new StandaloneFlows<>(this);
+  }
+
+  /** Reads a document. */
+  public Step<Optional<T>> get(Object key, ReadOptions options) {
+    check(options);
+    return transaction != null
+        ? transaction.get(text(key), type)
+        : ref.runOnEntity(core, text(key), entity -> EntityFlows.get(core, entity, type, options));
+  }
+
+  /** Reads documents in order, and fails if any read does. */
+  public Step<List<Optional<T>>> getMany(Collection<?> keys, ReadOptions options) {
+    check(options);
+    if (transaction != null) {
+      return transaction.batchGet(keys, type);
+    }
+    List<CharSequence> names = BatchAddressing.keys(keys);
+    return ref.run(core, null, model -> BatchFlows.get(core, addressing(model), names, options))
+        .map(
+            result -> {
+              result.throwIfFailed();
+              return IntStream.range(0, result.size())
+                  .mapToObj(
+                      at ->
+                          result
+                              .entity(at)
+                              .map(one -> decode(one.doc(), one.urn(), one.name(), one.version())))
+                  .toList();
+            });
+  }
+
+  /** Creates a document under its own key, its primary key or a new UUID. */
+  public Step<DocumentWrite> insert(T document, WriteOptions options) {
+    check(
+        options.namespace(),
+        options.timeout() != null || options.idempotencyKey() != null || options.withoutKey());
+    EntityFlows.rejectIfMatch(options);
+    Json.Encoded encoded = encode(document);
+    if (transaction != null) {
+      return transaction.insert(encoded).map(key -> new DocumentWrite(key, null, true));
+    }
+    SystemAttributes own = SystemAttributes.of(json, encoded, ref.template(null));
+    Function<String, Step<DocumentWrite>> create =
+        key -> write(key, entity -> EntityFlows.create(core, entity, own.document(), options));
+    return own.address() != null
+        ? create.apply(SystemAttributes.keyOf(own.address()))
+        : Step.recovering(
+            () -> create.apply(EntityFlows.newUuid(options)),
+            error -> create.apply(EntityFlows.primaryKeyOrThrow(error)));
+  }
+
+  /** Stores a document under this key, whatever its own is. */
+  public Step<DocumentWrite> put(Object key, T document, WriteOptions options) {
+    checkNamespace(options.namespace());
+    Json.Encoded plain = SystemAttributes.extract(encode(document), new HashMap<>());
+    return transaction != null
+        ? transaction
+            .put(text(key), plain, options)
+            .map(done -> new DocumentWrite(text(key), null, null))
+        : write(key, entity -> EntityFlows.put(core, entity, plain, options));
+  }
+
+  /** Stores documents under their own keys, and counts them. */
+  public Step<Long> putMany(Iterable<? extends T> documents, CallOptions options) {
+    check(options);
+    Iterator<Json.Encoded> encoded =
+        StreamSupport.stream(documents.spliterator(), false).map(this::encode).iterator();
+    return transaction != null
+        ? transaction.putAll(encoded)
+        : PutMany.all(core, ref, encoded, options).map(PutManyResult::written);
+  }
+
+  /** Applies a merge patch, whose nulls are kept whatever the mapper omits. */
+  public Step<DocumentWrite> patch(Object key, Map<String, ?> changes, WriteOptions options) {
+    checkNamespace(options.namespace());
+    rejectOperators(changes.keySet().iterator(), name -> name.startsWith("$"));
+    Json.Encoded encoded =
+        new Json.Encoded(json.encodeDocument(json.expression(documents().storedPatch(changes))));
+    Json.Encoded plain = SystemAttributes.extract(encoded, new HashMap<>());
+    return transaction != null
+        ? transaction
+            .patch(text(key), plain, options)
+            .map(done -> new DocumentWrite(text(key), null, false))
+        : write(key, entity -> EntityFlows.patch(core, entity, plain, options));
+  }
+
+  /** Applies update operators, and yields the new document. */
+  public Step<T> update(Object key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
+    return documents().update(text(key), changes, upsert, options);
+  }
+
+  /** Deletes a document, and yields whether it existed. */
+  public Step<Boolean> delete(Object key, WriteOptions options) {
+    checkNamespace(options.namespace());
+    return transaction != null
+        ? transaction.deleteExisting(text(key), options)
+        : ref.runOnEntity(core, text(key), entity -> EntityFlows.delete(core, entity, options))
+            .map(Optional::isPresent);
+  }
+
+  /** Deletes documents, and counts those that existed. */
+  public Step<Long> deleteMany(Collection<?> keys, CallOptions options) {
+    check(options);
+    List<String> names = keys.stream().map(CollectionFlows::text).distinct().toList();
+    if (transaction != null) {
+      return transaction.deleteAll(names);
+    }
+    List<DeleteEntry> entries = names.stream().map(DeleteEntry::of).toList();
+    return ref.run(
+            core, null, model -> BatchFlows.delete(core, addressing(model), entries, options))
+        .map(
+            result -> {
+              result.throwIfFailed();
+              return (long) result.ok().size();
+            });
+  }
+
+  T decode(ObjectNode document, Urn urn, @Nullable String key, long version) {
+    return json.decoder.document(
+        Json.object().setAll(document), type, new Address(urn, key), () -> version);
+  }
+
+  private Json.Encoded encode(T document) {
+    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
+    if (new String(encoded.json(), StandardCharsets.ISO_8859_1).contains("\"$")) {
+      rejectOperators(json.document(encoded).fieldNames(), UPDATE_OPERATOR.asMatchPredicate());
+    }
+    return encoded;
+  }
+
+  private static void rejectOperators(Iterator<String> names, Predicate<String> isOperator) {
+    names.forEachRemaining(
+        name -> {
+          if (isOperator.test(name)) {
+            throw new ConfigurationException(
+                "'" + name + "' would be stored as a field: use update for operators");
+          }
+        });
+  }
+
+  private Step<DocumentWrite> write(Object key, Function<EntityLocator, Step<WriteResult>> flow) {
+    return ref.runOnEntity(core, text(key), flow)
+        .map(
+            result ->
+                new DocumentWrite(result.key(), Long.toString(result.version()), result.created()));
+  }
+
+  private BatchAddressing addressing(String model) {
+    return new BatchAddressing(model, name(), true);
+  }
+
+  private static String text(@Nullable Object key) {
+    if (key == null || key instanceof Map) {
+      throw new ConfigurationException(
+          "a key must be a string, an integer or a UUID, got "
+              + (key == null ? "null" : "a filter: use find, updateWhere or deleteWhere"));
+    }
+    return BatchAddressing.key(key).toString();
+  }
+
+  private void check(ReadOptions options) {
+    check(
+        options.namespace(),
+        options.timeout() != null || options.consistency() != null || options.maxLag() != null);
+  }
+
+  private void check(CallOptions options) {
+    check(
+        options.namespace(),
+        options.timeout() != null || options.idempotencyKey() != null || options.withoutKey());
+  }
+
+  private void check(@Nullable String namespace, boolean hasRequestOptions) {
+    checkNamespace(namespace);
+    if (transaction != null && hasRequestOptions) {
+      throw new ConfigurationException(
+          "in a transaction, this call cannot set a timeout, a consistency or an idempotency key");
+    }
+  }
+
+  void checkNamespace(@Nullable String namespace) {
+    if (namespace != null && !namespace.equals(ref.namespace())) {
+      throw new ConfigurationException(
+          "the collection is in namespace '"
+              + ref.namespace()
+              + "', got '"
+              + namespace
+              + "': use the database's withOptions");
+    }
+  }
+}

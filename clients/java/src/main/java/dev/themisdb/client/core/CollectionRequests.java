@@ -1,0 +1,114 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.core;
+
+import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CreateIndexOptions;
+import dev.themisdb.client.GraphPathsOptions;
+import dev.themisdb.client.GraphTraverseOptions;
+import dev.themisdb.client.QueryPointsOptions;
+import dev.themisdb.client.VectorSearchOptions;
+import dev.themisdb.client.generated.Operation;
+import java.util.List;
+
+/** Builds the requests of a DocumentCollection, whose flows may replace members. */
+final class CollectionRequests {
+
+  private CollectionRequests() {}
+
+  static RequestBuilder create(String collection, String model, CollectionSettings settings) {
+    var request = new RequestBuilder(Operation.CREATE_COLLECTION, CallOptions.DEFAULT);
+    request.member("name", collection, RequestBuilder.NAME);
+    request.member("model", model, RequestBuilder.MODEL);
+    request.option("description", settings.description(), null);
+    request.option("cache_max_age_s", settings.cacheMaxAgeSeconds(), null);
+    request.option("change_feed", settings.changeFeed(), null);
+    request.option("points_retention_days", settings.pointsRetentionDays(), null);
+    request.option("change_images", settings.changeImages(), null);
+    return request;
+  }
+
+  static RequestBuilder createIndex(
+      String collection, List<String> fields, CreateIndexOptions arguments) {
+    var request = new RequestBuilder(Operation.CREATE_INDEX, CallOptions.DEFAULT);
+    request.path("collection", collection, RequestBuilder.NAME);
+    request.member("fields", fields, null);
+    request.member("name", arguments.name(), RequestBuilder.NAME);
+    request.member("type", arguments.type(), null);
+    request.member("sparse", arguments.sparse(), null);
+    request.member("unique", arguments.unique(), null);
+    request.member("expire_after_s", RequestBuilder.seconds(arguments.expireAfter()), null);
+    request.member("stored", arguments.stored(), null);
+    request.member("dimensions", arguments.dimensions(), null);
+    request.member("analyzer", arguments.analyzer(), null);
+    request.member("scope", arguments.scope(), null);
+    request.member("where", arguments.where(), null);
+    request.member(
+        "expressions", Provisioning.hasExpressions(arguments.expressions(), fields), null);
+    return request;
+  }
+
+  static RequestBuilder graphTraverse(
+      String collection, String start, GraphTraverseOptions arguments) {
+    var request = new RequestBuilder(Operation.GRAPH_TRAVERSE, CallOptions.DEFAULT);
+    request.member("start", start, null);
+    request.member("max_depth", arguments.maxDepth(), null);
+    request.member("edge_type", collection, RequestBuilder.NAME);
+    request.member("min_depth", arguments.minDepth(), null);
+    request.member("direction", arguments.direction(), null);
+    request.member("limit", arguments.limit(), null);
+    request.member("ids", arguments.ids(), null);
+    request.namespace();
+    return request;
+  }
+
+  static RequestBuilder graphPaths(
+      String collection, String start, String target, GraphPathsOptions arguments) {
+    var request = new RequestBuilder(Operation.GRAPH_PATHS, CallOptions.DEFAULT);
+    request.member("start", start, null);
+    request.member("target", target, null);
+    request.member("k", arguments.k(), null);
+    request.member("weight", arguments.weight(), null);
+    request.member("edge_type", collection, RequestBuilder.NAME);
+    request.member("direction", arguments.direction(), null);
+    request.namespace();
+    return request;
+  }
+
+  static RequestBuilder vectorSearch(
+      String collection, List<Double> embedding, VectorSearchOptions arguments) {
+    var request = new RequestBuilder(Operation.VECTOR_SEARCH, CallOptions.DEFAULT);
+    request.member("embedding", embedding, null);
+    request.member("k", arguments.k(), null);
+    request.member("filter", arguments.filter(), null);
+    request.member("collection", collection, RequestBuilder.NAME);
+    request.member("attribute", arguments.attribute(), null);
+    request.member("metric", arguments.metric(), null);
+    request.member("recall", arguments.recall(), null);
+    request.member("text", arguments.text(), null);
+    request.member("text_attribute", arguments.textAttribute(), null);
+    request.member("analyzer", arguments.analyzer(), null);
+    request.member("text_attributes", arguments.textAttributes(), null);
+    request.member("array_matching", arguments.arrayMatching(), null);
+    request.namespace();
+    return request;
+  }
+
+  static RequestBuilder queryPoints(String collection, QueryPointsOptions arguments) {
+    var request = new RequestBuilder(Operation.QUERY_POINTS, CallOptions.DEFAULT);
+    request.member("collection", collection, RequestBuilder.NAME);
+    request.member("tags", arguments.tags(), null);
+    request.member("from", arguments.from(), null);
+    request.member("to", arguments.to(), null);
+    request.member("fields", arguments.fields(), null);
+    request.member("every", arguments.every(), null);
+    request.member("aggregates", arguments.aggregates(), null);
+    request.member("fill", arguments.fill(), null);
+    request.member("by", arguments.by(), null);
+    request.member("zone", arguments.zone(), null);
+    request.member("unit", arguments.unit(), null);
+    request.namespace();
+    return request;
+  }
+}

@@ -1,0 +1,196 @@
+package dev.themisdb.client.core;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.Change;
+import dev.themisdb.client.ChangeFeedOptions;
+import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CreateIndexOptions;
+import dev.themisdb.client.DocumentChange;
+import dev.themisdb.client.DocumentMatch;
+import dev.themisdb.client.Filters;
+import dev.themisdb.client.GraphPathsOptions;
+import dev.themisdb.client.GraphTraverseOptions;
+import dev.themisdb.client.QueryPointsOptions;
+import dev.themisdb.client.Urn;
+import dev.themisdb.client.VectorSearchOptions;
+import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.ArrayMatching;
+import dev.themisdb.client.generated.Collection;
+import dev.themisdb.client.generated.GraphNodes;
+import dev.themisdb.client.generated.GraphPath;
+import dev.themisdb.client.generated.GraphPathList;
+import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.PointsFound;
+import dev.themisdb.client.generated.SeriesFound;
+import dev.themisdb.client.generated.VectorMatch;
+import dev.themisdb.client.generated.VectorMatches;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flows of a DocumentCollection that exist only outside transactions.
+ *
+ * @param <T> the document type
+ */
+public final class StandaloneFlows<T> {
+
+  private final CollectionFlows<T> collection;
+  private final Core core;
+  private final String name;
+  private final OperandEncoder encoder;
+
+  StandaloneFlows(CollectionFlows<T> collection) {
+    this.collection = collection;
+    this.core = collection.core;
+    this.name = collection.name();
+    this.encoder = new OperandEncoder(core.options.json(), collection.type, false);
+  }
+
+  /** Prepares a cursor over the matches. */
+  public Rows<T> iterate(Map<String, ?> filter) {
+    return collection.documents().iterate(filter);
+  }
+
+  /** Returns the filter of a feed with stored names and values. */
+  public Map<String, ?> feedFilter(ChangeFeedOptions options) {
+    collection.checkNamespace(options.namespace());
+    Map<String, ?> filter = encoder.filter(options.filter());
+    return options.filter().get(FilterEncoding.MATCHING) instanceof ArrayMatching own
+        ? Filters.matching(own, filter)
+        : filter;
+  }
+
+  /** Converts the documents of a change. */
+  public DocumentChange<T> decode(Change change) {
+    ObjectNode after = change.document();
+    ObjectNode before = change.before();
+    return new DocumentChange<>(
+        change.type(),
+        change.key(),
+        after == null
+            ? null
+            : collection.decode(after, change.urn(), change.key(), change.version()),
+        before == null ? null : collection.decode(before, change.urn(), change.key(), 0),
+        change);
+  }
+
+  /** Creates an index, and its collection if that is missing. */
+  public Step<Index> createIndex(List<String> fields, CreateIndexOptions options) {
+    List<String> stored =
+        fields.stream()
+            .map(field -> isExpression(field, options) ? field : encoder.indexPath(field))
+            .toList();
+    RequestBuilder request = CollectionRequests.createIndex(name, stored, options);
+    if (options.stored() != null) {
+      request.member("stored", encoder.paths(options.stored()), null);
+    }
+    boolean waits = Objects.requireNonNullElse(options.waitUntilReady(), true);
+    Supplier<Step<Index>> create = () -> Provisioning.untilReady(core, request, name, waits);
+    return unlessMissing(create, () -> createCollection().then(created -> create.get()));
+  }
+
+  private static boolean isExpression(String field, CreateIndexOptions options) {
+    return !field.matches("(?U)(\\w|\\.|\\[\\*])+")
+        && Objects.requireNonNullElse(
+            Provisioning.hasExpressions(options.expressions(), List.of(field)), false);
+  }
+
+  private Step<Collection> createCollection() {
+    RequestBuilder request =
+        CollectionRequests.create(name, collection.ref.model(), CollectionSettings.DEFAULT);
+    return Provisioning.orExisting(core, request, name, true);
+  }
+
+  /** Searches with stored names and values. */
+  public Step<List<DocumentMatch<T>>> vectorSearch(
+      float[] embedding, Map<String, ?> filter, VectorSearchOptions options) {
+    checkCollection(options.collection());
+    if (options.filter() != null) {
+      throw new ConfigurationException(
+          "pass the filter as an argument of vectorSearch, not in its options");
+    }
+    RequestBuilder request =
+        CollectionRequests.vectorSearch(name, RequestBuilder.numbers(embedding), options);
+    if (!filter.isEmpty()) {
+      Json json = core.options.json();
+      request.member("filter", json.document(json.expression(encoder.filter(filter))), null);
+      request.member("array_matching", filter.get(FilterEncoding.MATCHING), null);
+    }
+    if (options.attribute() != null) {
+      request.member("attribute", encoder.path(options.attribute()), null);
+    }
+    if (options.textAttribute() != null) {
+      request.member("text_attribute", encoder.path(options.textAttribute()), null);
+    }
+    if (options.textAttributes() != null) {
+      request.member("text_attributes", encoder.paths(options.textAttributes()), null);
+    }
+    return list(
+        request, VectorMatches.class, found -> found.results().stream().map(this::match).toList());
+  }
+
+  private DocumentMatch<T> match(VectorMatch match) {
+    String key = Objects.requireNonNullElse(match.key(), match.uuid());
+    return new DocumentMatch<>(
+        key, match.score(), collection.decode(match.doc(), Urn.parse(match.urn()), key, 0));
+  }
+
+  /** Yields the vertices reached, by default as IDs. */
+  public Step<List<String>> graphTraverse(String start, GraphTraverseOptions options) {
+    checkCollection(options.edgeType());
+    RequestBuilder request = CollectionRequests.graphTraverse(name, start, options);
+    request.member("ids", Objects.requireNonNullElse(options.ids(), true), null);
+    return list(request, GraphNodes.class, GraphNodes::nodes);
+  }
+
+  /** Finds shortest paths. */
+  public Step<List<GraphPath>> graphPaths(String start, String end, GraphPathsOptions options) {
+    checkCollection(options.edgeType());
+    RequestBuilder request = CollectionRequests.graphPaths(name, start, end, options);
+    if (options.weight() != null) {
+      request.member("weight", encoder.path(options.weight()), null);
+    }
+    return list(request, GraphPathList.class, GraphPathList::paths);
+  }
+
+  /** Appends points to one series. */
+  public Step<Long> appendPoints(
+      Map<String, String> tags, List<? extends Map<String, ?>> points, CallOptions options) {
+    collection.checkNamespace(options.namespace());
+    return PointsFlows.append(core, name, tags, points, options);
+  }
+
+  /** Reads series; a missing collection has none. */
+  public Step<List<SeriesFound>> queryPoints(QueryPointsOptions options) {
+    return list(
+        CollectionRequests.queryPoints(name, options), PointsFound.class, PointsFound::series);
+  }
+
+  private void checkCollection(@Nullable String given) {
+    if (given != null && !given.equals(name)) {
+      throw new ConfigurationException(
+          "this collection is '" + name + "', but the options name '" + given + "'");
+    }
+  }
+
+  private <A, R> Step<List<R>> list(
+      RequestBuilder request, Class<A> response, Function<A, List<R>> items) {
+    return unlessMissing(() -> request.send(core, response, items), () -> Step.done(List.of()));
+  }
+
+  private static <R> Step<R> unlessMissing(Supplier<Step<R>> flow, Supplier<Step<R>> otherwise) {
+    return Step.recovering(
+        flow,
+        error -> {
+          if (!HandleFlows.isMissingCollection(error)) {
+            throw error;
+          }
+          return otherwise.get();
+        });
+  }
+}

@@ -1,0 +1,63 @@
+/** The transactions of a `Database`. */
+
+import type { Document } from "../entities.js";
+import type { QueryParams } from "../queries.js";
+import type { Schema, TypeOption } from "../schema.js";
+import { Transaction, type TransactionQueryOptions } from "../transaction.js";
+import type { TransactionAttempt } from "../transaction_attempt.js";
+import { DocumentCodec } from "./document_codec.js";
+import { DocumentCollection } from "./document_collection.js";
+import { DocumentOperations } from "./document_operations.js";
+import { transactionStore } from "./document_store.js";
+import { fetchRows } from "./rows.js";
+import type { DocumentWrite, Rows } from "./types.js";
+
+/** The limits that a transaction sets for all its calls, which therefore do not take them. */
+export type NoCallOptions = Partial<Record<"signal" | "timeout", never>>;
+
+/** A collection within a transaction. Revisions are assigned at the commit, so a write returns only its key. */
+export type TransactionDocuments<T extends object = Document> = DocumentOperations<
+  T,
+  NoCallOptions,
+  NoCallOptions,
+  Pick<DocumentWrite, "key">
+>;
+
+/** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
+export class DatabaseTransaction {
+  readonly #attempt: TransactionAttempt;
+  readonly #transaction: Transaction;
+
+  /** @internal */
+  constructor(attempt: TransactionAttempt) {
+    this.#attempt = attempt;
+    this.#transaction = new Transaction(attempt);
+  }
+
+  /** Use a collection of the database within this transaction, with its type and namespace. */
+  collection<T extends object>(collection: DocumentCollection<T>): TransactionDocuments<T>;
+  /** Use a collection within this transaction, like `Database.collection`. */
+  collection<T extends object = Document>(name: string, type?: Schema<T>): TransactionDocuments<T>;
+  collection<T extends object>(source: string | DocumentCollection<T>, type?: Schema<T>): TransactionDocuments<T> {
+    const { core } = this.#attempt;
+    const { name, namespace, codec } =
+      typeof source === "string"
+        ? { name: source, namespace: core.options.namespace, codec: new DocumentCodec(type) }
+        : { ...DocumentCollection.bindingOf(source, core), name: source.name };
+    return new DocumentOperations(name, transactionStore(this.#attempt, namespace, name), codec);
+  }
+
+  /** Run an AQL statement in this transaction, and return all its rows. */
+  query<T = unknown>(
+    text: string,
+    params: QueryParams = {},
+    options: TransactionQueryOptions & TypeOption<T> = {},
+  ): Promise<Rows<T>> {
+    return this.#attempt.watch(() => fetchRows(options, (rest) => this.#transaction.query(text, params, rest)));
+  }
+
+  /** Take the next number of a sequence. A rollback or a rerun does not give it back. */
+  nextValue(sequence: string): Promise<number> {
+    return this.#transaction.nextValue(sequence);
+  }
+}

@@ -1,0 +1,206 @@
+/** Converts between an application's documents and stored ones, with or without a schema. */
+
+import type { DocumentKey } from "../addresses.js";
+import type { Document } from "../entities.js";
+import { ConfigurationError, EncodingError } from "../errors.js";
+import { sortPaths } from "../filters.js";
+import { LOSSLESS } from "../formats.js";
+import { encodeDocument, RawJson } from "../json.js";
+import { checkSchema, type Schema, schemaMismatch, type SchemaResult } from "../schema.js";
+import { isObject } from "../shapes.js";
+import { storedFields } from "../system_attributes.js";
+import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js";
+import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
+import { encodeConditions, encodePatch, encodeUpdate, negatedRanges, schemasAt } from "./operands.js";
+import { ANY, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
+
+const UPDATE_OPERATOR =
+  /^\$(?:set|unset|inc|mul|min|max|push|pop|pull|pullAll|addToSet|setOnInsert|rename|currentDate|bit)$/;
+const SYSTEM_ATTRIBUTES = ["_key", "_rev", "_id"];
+
+/** A document to write. */
+export interface EncodedDocument {
+  /** Its own key, if it has one. */
+  readonly key: DocumentKey | undefined;
+  readonly body: RawJson;
+}
+
+/** The conversions of one document type. Only the schemas of zod reveal their fields; others see whole documents. */
+export class DocumentCodec {
+  readonly #schema: Schema<unknown> | undefined;
+  readonly #root: ZodSchema;
+
+  constructor(schema: Schema<unknown> | undefined) {
+    this.#schema = schema === undefined ? undefined : checkSchema(schema);
+    this.#root = schema !== undefined && "_zod" in schema ? (schema as unknown as ZodSchema) : ANY;
+  }
+
+  /** Converts a document that was read to a plain value with `_key` and `_rev`. */
+  decode(stored: Document): unknown {
+    const identity = identityOf(stored);
+    if (this.#schema === undefined) {
+      return { ...identity, ...storedFields(stored) };
+    }
+    const parsed = this.#parse(stored, `the document ${String(stored["_key"])}`) as object;
+    // Assigning keeps the class of a transformed value.
+    return Object.assign(Object.getPrototypeOf(parsed) === Object.prototype ? { ...parsed } : parsed, identity);
+  }
+
+  /** Like `decode`, for a document that lacks some of its fields. */
+  decodePartial(stored: Document): unknown {
+    const fields = storedFields(stored);
+    const parsed = this.#root === ANY ? fields : parseFields(this.#root, fields);
+    return { ...identityOf(stored), ...(parsed as Document) };
+  }
+
+  /** Converts the row of a query, which need not be a document. */
+  decodeRow(row: unknown): unknown {
+    if (this.#schema === undefined) {
+      return row;
+    }
+    return isObject(row) && "_key" in row && "_rev" in row ? this.decode(row) : this.#parse(row, "a row");
+  }
+
+  /** Encodes a whole document, and makes sure that the schema can read it again. */
+  encode(document: object): EncodedDocument {
+    const isConverted = isCodec(this.#root) && Object.getPrototypeOf(document) !== Object.prototype;
+    const given = fieldsOf(isConverted ? encodeField([this.#root], document, "") : document);
+    refuseOperators(given, UPDATE_OPERATOR);
+    const fields = (isConverted ? given : encodeField([this.#root], storedFields(given), "")) as Document;
+    const key = (document as Document)["_key"] ?? given["_key"] ?? given["_id"] ?? fields["_key"] ?? undefined;
+    const json = encodeDocument(this.#root === ANY ? fields : storedFields(fields), LOSSLESS);
+    if (this.#schema !== undefined) {
+      this.#checkReadable(parseStored(json), key);
+    }
+    return { key: key as DocumentKey | undefined, body: new RawJson(json) };
+  }
+
+  /** Encodes a JSON Merge Patch. */
+  patch(changes: unknown): RawJson {
+    const fields = storedFields(fieldsOf(changes));
+    refuseOperators(fields, /^\$/);
+    return new RawJson(encodeDocument(this.#root === ANY ? fields : encodePatch([this.#root], fields), LOSSLESS));
+  }
+
+  /** Encodes the operands of a filter. */
+  filter(filter: unknown): Document {
+    return (this.#root === ANY ? filter : encodeConditions([this.#root], filter)) as Document;
+  }
+
+  /** Like `filter`, but a negated range spares the strings that older clients stored for durations and decimals. */
+  writeFilter(filter: unknown): Document {
+    const encoded = this.filter(filter);
+    const strings = negatedRanges(encoded).map((path) => ({ [path]: { $gte: "" } }));
+    return strings.length === 0 ? encoded : { $and: [encoded], $nor: strings };
+  }
+
+  /** Encodes the operands of an update. */
+  update(changes: unknown): object {
+    return (this.#root === ANY ? changes : encodeUpdate([this.#root], changes)) as object;
+  }
+
+  /** Throws ConfigurationError if the schema lacks one of these fields. */
+  checkPaths(paths: readonly unknown[]): void {
+    for (const path of paths) {
+      if (typeof path === "string") {
+        schemasAt([this.#root], path);
+      }
+    }
+  }
+
+  /** Checks the fields of a sort and a projection. */
+  checkSelection({ sort, fields }: { readonly sort?: unknown; readonly fields?: unknown }): void {
+    this.checkPaths(sortPaths(sort)?.map((path) => path.replace(/^-/, "")) ?? []);
+    this.checkPaths(isObject(fields) ? Object.keys(fields) : [fields].flat());
+  }
+
+  #checkReadable(stored: Document, key: unknown): void {
+    const { value, issues } = this.#validate({ ...stored, _key: key ?? "new", _rev: "1" });
+    const relevant = issues?.filter(({ path }) => !SYSTEM_ATTRIBUTES.includes(path?.[0] as string)) ?? [];
+    if (relevant.length > 0) {
+      throw schemaMismatch("the document", relevant);
+    }
+    if (this.#root === ANY && issues === undefined && !isPreserved(keepPrecision(stored, value), stored)) {
+      throw new EncodingError("the schema would drop or change a field of the document: declare it, or use z.codec");
+    }
+  }
+
+  #parse(stored: unknown, label: string): unknown {
+    const { value, issues } = this.#validate(stored);
+    if (issues !== undefined) {
+      throw schemaMismatch(label, issues);
+    }
+    return keepPrecision(stored, value);
+  }
+
+  #validate(stored: unknown): SchemaResult<unknown> {
+    let result: SchemaResult<unknown> | Promise<unknown>;
+    try {
+      const input = this.#inputOf(stored);
+      if (this.#root !== ANY) {
+        const { data, error } = this.#root.safeParse(input);
+        return { value: data, issues: error?.issues };
+      }
+      result = (this.#schema as Schema<unknown>)["~standard"].validate(input);
+    } catch (cause) {
+      throw new EncodingError("the schema threw an error, or is asynchronous", { cause });
+    }
+    if (result instanceof Promise) {
+      result.catch(() => undefined);
+      throw new ConfigurationError("the schema must be synchronous: run asynchronous checks before the call");
+    }
+    return result;
+  }
+
+  /** Hides the system attributes, which a strict schema would refuse unless it declares them. */
+  #inputOf(stored: unknown): unknown {
+    if (!isFields(stored) || !("_key" in stored)) {
+      return revive(this.#root, stored);
+    }
+    const hide = (fields: unknown): unknown => {
+      for (const name of SYSTEM_ATTRIBUTES) {
+        Object.defineProperty(fields, name, { value: stored[name] });
+      }
+      return fields;
+    };
+    return hide(revive(this.#root, hide(storedFields(stored))));
+  }
+}
+
+/** A document that a transaction has created has no revision yet. */
+function identityOf({ _key, _rev }: Document): Document {
+  return { ...(_key !== undefined && { _key }), ...(typeof _rev === "string" && { _rev }) };
+}
+
+/** The fields of a Map or an object with `toJSON` are known only after encoding it. */
+function fieldsOf(document: unknown): Document {
+  return isFields(document) ? document : parseStored(encodeDocument(document, LOSSLESS));
+}
+
+function refuseOperators(fields: object, pattern: RegExp): void {
+  const operator = Object.keys(fields).find((name) => pattern.test(name));
+  if (operator !== undefined) {
+    throw new ConfigurationError(
+      `${operator} would be stored as a field; to apply an operator, call update(key, { set: { ... } })`,
+    );
+  }
+}
+
+/** Parses the fields that are present, each by its own schema. */
+function parseFields(schema: ZodSchema, stored: unknown, path = ""): unknown {
+  const kinds = Array.isArray(stored) ? ["array"] : isFields(stored) ? ["object", "record"] : [];
+  const containers = variantsOf(schema, stored).filter(({ _zod }) => kinds.includes(_zod.def.type));
+  const parseMember = (value: unknown, name: string | number): unknown => {
+    const members = containers.flatMap((container) => memberOf(container, String(name)) ?? []);
+    const fitting = members.length > 1 ? members.find((each) => !each.safeParse(revive(each, value)).error) : undefined;
+    return parseFields(fitting ?? members[0] ?? ANY, value, childPath(path, String(name)));
+  };
+  if (containers.length > 0) {
+    return Array.isArray(stored) ? stored.map(parseMember) : mapFields(stored as object, parseMember);
+  }
+  const { data, error } = schema.safeParse(revive(schema, stored));
+  if (error !== undefined) {
+    throw schemaMismatch(path || "the document", error.issues);
+  }
+  return keepPrecision(stored, data);
+}

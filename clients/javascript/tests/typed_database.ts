@@ -1,0 +1,71 @@
+// Compiled by types.test.mjs, and never run.
+
+import { test } from "vitest";
+import { z } from "zod";
+import { connect, type DocumentCollection, type StoredDocument } from "../dist/esm/index.js";
+import { fixtures, type Fixtures } from "../dist/esm/vitest.js";
+
+const Order = z.object({
+  at: z.codec(z.int(), z.date(), { decode: (ms) => new Date(ms), encode: (date) => date.getTime() }),
+  tags: z.array(z.string()),
+  lines: z.array(z.object({ sku: z.string(), n: z.int() })),
+  note: z.string().optional(),
+});
+interface Category {
+  _key: string;
+  name: string;
+  children: Category[];
+}
+
+const db = connect("./data");
+const orders = db.collection("orders", Order);
+const categories: DocumentCollection<Category> = db.collection<Category>("categories");
+const at = new Date();
+
+const { key, rev } = await orders.insert({ _key: "a", at, tags: [], lines: [] });
+const order: StoredDocument<z.output<typeof Order>> = await orders.update(
+  key,
+  { inc: { "lines.0.n": 1 }, push: { tags: "a" } },
+  { ifMatch: rev },
+);
+await orders.putMany([order, ["b", order]]);
+await orders.patch(key, { note: null }, { ifMatch: order._rev });
+await orders.find({ at: { $lt: at }, tags: "a", "lines.sku": /a/, "lines.0.n": 1, lines: { $elemMatch: { n: 1 } } });
+await orders.createIndex(["at", "lines[*].sku", "LOWER(note)"]);
+(await orders.find({}, { fields: ["at"], sort: "-at", timeout: 5 }))[0].at.getTime();
+(await db.query("", {}, { type: Order }))[0].at.getTime();
+(await db.transaction((tx) => tx.collection(orders).findOne({ tags: "a" }, { sort: "at" })))?.at.getTime();
+await categories.insert({ name: "a", children: [] });
+const category: Category = (await categories.find({ "children.children.name": "a" }))[0];
+await db.collection("any").put("a", category);
+await db.collection("any").updateWhere({ "a.b": { $gt: 1 } }, { set: { c: at } });
+test.extend<Fixtures>(fixtures)("a", ({ db }) => db.nextValue("a"));
+
+// @ts-expect-error: unknown field
+await orders.insert({ ...order, typo: 1 });
+// @ts-expect-error: unknown field
+await orders.count({ $or: [{ "lines.typo": 1 }] });
+// @ts-expect-error: unknown field
+await orders.find({}, { sort: "-typo" });
+// @ts-expect-error: unknown field
+await orders.find({}, { fields: ["typo"] });
+// @ts-expect-error: unknown field
+await orders.update(key, { set: { "lines.0.typo": 1 } });
+// @ts-expect-error: unknown field
+await orders.createIndex("typo");
+// @ts-expect-error: unknown field
+await orders.vectorSearch([1], { filter: { typo: 1 } });
+// @ts-expect-error: unknown field
+await db.transaction((tx) => tx.collection(orders).deleteWhere({ typo: 1 }));
+// @ts-expect-error: the stored form of a codec
+orders.changes({ filter: { at: { $gt: 1 } } });
+// @ts-expect-error: the wrong element
+await orders.update(key, { set: { tags: [1] } });
+// @ts-expect-error: the wrong element
+await orders.count({ tags: 1 });
+// @ts-expect-error: an operator in a patch
+await orders.patch(key, { $set: { note: "a" } });
+// @ts-expect-error: one key
+await orders.deleteMany(key);
+// @ts-expect-error: no revision before the commit
+await db.transaction(async (tx) => (await tx.collection(orders).insert(order)).rev);

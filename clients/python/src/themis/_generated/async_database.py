@@ -1,0 +1,278 @@
+"""What `connect_async` returns.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
+
+# pyright: reportPrivateUsage=false
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable
+from collections.abc import Callable, Mapping, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
+
+from themis import frames, queries
+from themis._generated.admin import AsyncAdmin
+from themis.call_options import (
+    FeedSettings,
+    QuerySettings,
+    client_options,
+)
+from themis.changes import AsyncChangeFeed, ChangeReader
+from themis.async_client import AsyncThemisClient
+from themis.core import Core
+from themis._generated.async_database_transaction import AsyncDatabaseTransaction
+from themis.document_codec import DocumentCodec
+from themis._generated.async_document_collection import AsyncDocumentCollection
+from themis.options import Consistency, IdempotencyKey
+from themis.query_result import Plan, Rows, emit_warnings
+from themis.row_stream import AsyncRowStream
+from themis.transaction import reject_generator
+
+if TYPE_CHECKING:
+    import pandas
+    import polars
+    import pyarrow
+
+__all__ = ["AsyncDatabase"]
+
+_T = TypeVar("_T")
+
+
+class AsyncDatabase:
+    """One namespace of a cluster, and the connections to its nodes. Calls raise the errors of `themis.errors`."""
+
+    def __init__(self, client: AsyncThemisClient, detach: Callable[[], object] | None = None) -> None:
+        self._client = client
+        self._run = client._run
+        self._detach = detach
+
+    @property
+    def namespace(self) -> str:
+        """The namespace of collections."""
+        return self._client.namespace
+
+    @cached_property
+    def admin(self) -> AsyncAdmin:
+        """The administration of collections, schemas, users, jobs and the cluster."""
+        return AsyncAdmin(self._client)
+
+    @property
+    def client(self) -> AsyncThemisClient:
+        """The client underneath, with the same connections and encoding: for URNs, and batches with conditions."""
+        return self._client
+
+    @overload
+    def collection(self, name: str, type: None = None) -> AsyncDocumentCollection: ...
+
+    @overload
+    def collection(self, name: str, type: type[_T]) -> AsyncDocumentCollection[_T]: ...
+
+    def collection(self, name: str, type: type[Any] | None = None) -> AsyncDocumentCollection[Any]:
+        """Return a handle to a collection. No request is sent.
+
+        Args:
+            name: The collection's name.
+            type: The dataclass, pydantic model, `msgspec.Struct` or TypedDict of its documents. Its aliases and
+                serializers also apply to filters and updates, where a field that it lacks is an error.
+        """
+        return AsyncDocumentCollection(self._client, name, type)
+
+    @overload
+    async def query(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> Rows: ...
+
+    @overload
+    async def query(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> Rows[_T]: ...
+
+    async def query(
+        self,
+        text: str,
+        params: Mapping[str, Any] | None = None,
+        *,
+        type: type[Any] | None = None,
+        **options: Unpack[QuerySettings],
+    ) -> Rows:
+        """Run an AQL query, and return all rows. One that writes is retried like any call, and applied once.
+
+        Args:
+            text: The query. Pass values as bind parameters (`@name`), never in the text.
+            params: Bind parameters by name; the key for a collection parameter `@@name` is `@name`.
+            type: The type of the rows.
+            options: See `QuerySettings`.
+
+        Raises:
+            QueryError: The query is invalid, failed or was stopped; the message shows the position.
+            QueryConflict: A write hit an existing key or a concurrent change.
+        """
+        codec = DocumentCodec(type)
+        rows = await self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))
+        return codec.decode_rows(rows)
+
+    @overload
+    def stream(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> AsyncRowStream: ...
+
+    @overload
+    def stream(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> AsyncRowStream[_T]: ...
+
+    def stream(
+        self,
+        text: str,
+        params: Mapping[str, Any] | None = None,
+        *,
+        type: type[Any] | None = None,
+        **options: Unpack[QuerySettings],
+    ) -> AsyncRowStream:
+        """Like `query`, but fetch the rows as they are taken. `timeout` applies to each response."""
+        codec = DocumentCodec(type)
+        core = codec.reading(self._core_for(options))
+        return AsyncRowStream(core, self._run, queries.CursorReader(core, text, dict(params or {})), codec.decode_row)
+
+    @overload
+    async def run_script(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> Rows: ...
+
+    @overload
+    async def run_script(
+        self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> Rows[_T]: ...
+
+    async def run_script(
+        self,
+        text: str,
+        params: Mapping[str, Any] | None = None,
+        *,
+        type: type[Any] | None = None,
+        **options: Unpack[QuerySettings],
+    ) -> Rows:
+        """Run AQL statements, separated by semicolons, as one transaction. Returns the rows of the last one."""
+        codec = DocumentCodec(type)
+        rows = await self._run(queries.run_script(codec.reading(self._core_for(options)), text, params or {}))
+        return codec.decode_rows(rows)
+
+    async def explain(
+        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> Plan:
+        """Return a query's execution plan. With `profile=True` the query is run, and each step is measured."""
+        return await self._run(queries.explain(self._core_for(options), text, params or {}))
+
+    async def query_arrow(
+        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> pyarrow.Table:
+        """Run an AQL query, and return an Arrow table with a column for each attribute."""
+        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "pyarrow"))
+        emit_warnings(columns.warnings)
+        return columns.table()
+
+    async def query_pandas(
+        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> pandas.DataFrame:
+        """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
+        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "pandas"))
+        emit_warnings(columns.warnings)
+        return columns.to_pandas()
+
+    async def query_polars(
+        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> polars.DataFrame:
+        """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
+        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "polars"))
+        emit_warnings(columns.warnings)
+        return columns.to_polars()
+
+    async def transaction(
+        self,
+        function: Callable[[AsyncDatabaseTransaction], Awaitable[_T]],
+        *,
+        read_only: bool = False,
+        max_attempts: int | None = None,
+        max_elapsed: float | None = None,
+    ) -> _T:
+        """Run a function in a serializable transaction, commit, and return the function's value.
+
+        After a conflict the function runs again, so it should have no effects outside the transaction. Its exception
+        discards the writes.
+
+        Args:
+            function: Reads and writes through the transaction that it is given.
+            read_only: Read one snapshot. The transaction cannot write, and never conflicts.
+            max_attempts: Maximum runs of the function; by default only time limits them.
+            max_elapsed: Seconds after which no new run begins; by default the `timeout`.
+
+        Raises:
+            TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
+        """
+        reject_generator(function)
+        return await self._client.run_transaction(
+            lambda transaction: function(AsyncDatabaseTransaction(transaction)),
+            read_only=read_only,
+            max_attempts=max_attempts,
+            max_elapsed=max_elapsed,
+            cascades="immediate",
+        )
+
+    async def next_value(
+        self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> int:
+        """Return the next number of a sequence, which starts at 1. No number is returned twice."""
+        return await self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
+
+    def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> AsyncChangeFeed:
+        """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
+        return AsyncChangeFeed(
+            ChangeReader(self._client._core, collections, codec=DocumentCodec(None), **options), self._run
+        )
+
+    def with_options(
+        self,
+        *,
+        namespace: str | None = None,
+        timeout: float | None = None,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+    ) -> AsyncDatabase:
+        """Return a cheap copy with other options. It shares connections and session; closing either closes both."""
+        client = self._client.with_options(
+            namespace=namespace, timeout=timeout, consistency=consistency, max_lag_ms=max_lag_ms
+        )
+        return AsyncDatabase(client, self._detach)
+
+    @property
+    def session_token(self) -> str:
+        """What this database has written and read, as a token for `merge_session` in another process."""
+        return self._client.session_token
+
+    def merge_session(self, token: str) -> None:
+        """Make replica reads also reflect what the owner of a `session_token` has seen."""
+        self._client.merge_session(token)
+
+    async def close(self) -> None:
+        """Close the connections. The last user of a directory also stops its node."""
+        try:
+            await self._client.aclose()
+        finally:
+            if self._detach is not None:
+                await asyncio.to_thread(self._detach)
+
+    def _core_for(self, options: QuerySettings) -> Core:
+        return (self._client.with_options(**client_options(options)) if options else self._client)._core
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    def __repr__(self) -> str:
+        return f"<AsyncDatabase {', '.join(self._client.endpoints)} namespace={self.namespace!r}>"

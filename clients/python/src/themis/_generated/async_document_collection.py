@@ -1,0 +1,382 @@
+"""A collection of a `AsyncDatabase`.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
+
+# pyright: reportPrivateUsage=false
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterable
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any, Generic, Unpack, overload
+
+from themis import batch, entities, patches
+from themis._generated.models import GraphPath, Index, SeriesFound, TimeUnit, VectorMatch
+from themis.arrays import Array
+from themis.call_options import (
+    UNCONDITIONAL,
+    Condition,
+    FeedSettings,
+    IndexSettings,
+    PathSettings,
+    PointSettings,
+    ReadSettings,
+    TraversalSettings,
+    VectorSettings,
+    WriteReceipt,
+    key_list,
+    receipt_of,
+    revision_of,
+)
+from themis.changes import AsyncChangeFeed, ChangeReader
+from themis.async_client import AsyncThemisClient
+from themis.collection import async_items_of
+from themis.document_codec import DocumentCodec
+from themis.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis.document_type import DocumentT
+from themis.errors import CollectionNotFound, NamespaceNotFound
+from themis.filters import Projection, SortOrder
+from themis.formats import LOSSLESS
+from themis.json_codec import Document
+from themis.keys import EntityKey
+from themis.options import Consistency, IdempotencyKey
+from themis.page import Page
+from themis.points import Points, Tags
+from themis.provisioning import ensure_collection, has_expressions
+from themis.put_many import Documents
+from themis.row_stream import AsyncRowStream
+
+__all__ = ["AsyncDocumentCollection"]
+
+
+class AsyncDocumentCollection(Generic[DocumentT]):
+    """The documents of one collection, from `db.collection("orders", Order)`. It need not be closed.
+
+    Reads return dicts with `_key` and `_rev`, or the handle's type, and find nothing in a missing collection. The first
+    write creates it. With `if_match=doc["_rev"]`, a write raises PreconditionFailed if the document has changed.
+    """
+
+    def __init__(self, client: AsyncThemisClient, name: str, kind: type[Any] | None) -> None:
+        self._handle = client.collection(name)
+        self._codec = DocumentCodec(kind, name)
+        self._core = self._codec.reading(client._core)
+        self._run = client._run
+        self._run_by_key = self._handle._run
+
+    @property
+    def name(self) -> str:
+        """The collection's name."""
+        return self._handle.name
+
+    async def get(self, key: EntityKey, **options: Unpack[ReadSettings]) -> DocumentT | None:
+        """Return a document, or None if there is none."""
+        core = self._core if not options else self._codec.reading(self._queries(**options).core)
+        found = await self._run_by_key(
+            lambda keys: entities.get_entity(core, keys.reference(key), core.options.read, None, None), key
+        )
+        return self._decode(found) if found else None
+
+    async def get_many(self, keys: Iterable[EntityKey], **options: Unpack[ReadSettings]) -> list[DocumentT | None]:
+        """Return documents in the order of their keys, with None for missing ones. Raises BatchError."""
+        core, wanted = self._codec.reading(self._queries(**options).core), key_list(keys, "find")
+        found = await self._run_by_key(
+            lambda within: batch.batch_get(core, within, wanted, core.options.read, None), next(iter(wanted), None)
+        )
+        return list(found.convert(self._decode))
+
+    async def insert(
+        self, document: Document, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> WriteReceipt:
+        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
+        data = self._codec.encode(document)
+        result = await self._run_by_key(
+            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
+        )
+        return receipt_of(result)
+
+    async def put(
+        self,
+        key: EntityKey,
+        document: Document,
+        *,
+        if_match: Condition = UNCONDITIONAL,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> WriteReceipt:
+        """Create or replace the document of this key, whatever its own `_key` says."""
+        data, revision = self._codec.encode_body(document), revision_of(if_match)
+        result = await self._run_by_key(
+            lambda keys: entities.put(self._core, keys.reference(key), data, revision, None, idempotency_key, timeout),
+            key,
+        )
+        return receipt_of(result)
+
+    async def put_many(self, documents: Documents | AsyncIterable[Any], *, timeout: float | None = None) -> int:
+        """Create or replace any number of documents, and return their number. This is not atomic.
+
+        Args:
+            documents: Documents | AsyncIterable[Any], which get keys as in `insert`; {key: document}; (key, document) tuples; or a pandas,
+                Polars or Arrow frame. An iterator may be larger than memory.
+            timeout: Seconds per batch.
+
+        Raises:
+            PutManyError: Some documents were not written. It lists the failures and what was written.
+        """
+        items = (self._codec.encode_item(item) async for item in async_items_of(documents, LOSSLESS))
+        result = await self._handle.put_many(items, timeout=timeout)
+        return result.written
+
+    async def patch(
+        self,
+        key: EntityKey,
+        changes: Document,
+        *,
+        if_match: Condition = UNCONDITIONAL,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> WriteReceipt:
+        """Merge changes into a document (RFC 7396); None removes an attribute. Raises EntityNotFound.
+
+        Of a pydantic model only the fields that were set count, and None is stored as null.
+        """
+        data, revision = self._codec.encode_patch(changes), revision_of(if_match)
+        result = await self._run_by_key(
+            lambda keys: patches.patch(self._core, keys.reference(key), data, revision, idempotency_key, timeout), key
+        )
+        return receipt_of(result)
+
+    async def update(
+        self,
+        key: EntityKey,
+        *,
+        if_match: Condition = UNCONDITIONAL,
+        upsert: bool = False,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        **operators: Unpack[UpdateOperators],
+    ) -> DocumentT:
+        """Apply `UpdateOperators` atomically, and return the new document. Without `upsert`, raises EntityNotFound.
+
+        Example: `users.update("ida", set={"phone": None}, inc={"logins": 1}, push={"tags": "new"})`
+        """
+        documents, revision = self._queries(idempotency_key, timeout=timeout), revision_of(if_match)
+        updated: DocumentT = await self._run_by_key(
+            lambda keys: documents.update(keys.reference(key), operators, revision, upsert), key
+        )
+        return updated
+
+    async def delete(
+        self,
+        key: EntityKey,
+        *,
+        if_match: Condition = UNCONDITIONAL,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> bool:
+        """Delete a document, and return whether it existed."""
+        result = await self._handle.delete(
+            key, if_match=revision_of(if_match), idempotency_key=idempotency_key, timeout=timeout
+        )
+        return result is not None
+
+    async def delete_many(
+        self, keys: Iterable[EntityKey], *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> int:
+        """Delete documents by key, and return how many existed. This is not atomic. Raises BatchError."""
+        entries = [(key, None) for key in key_list(keys, "delete_where")]
+        result = await self._handle.batch_delete(entries, idempotency_key=idempotency_key, timeout=timeout)
+        result.raise_for_errors()
+        return len(result.ok)
+
+    @overload
+    async def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: None = None,
+        **options: Unpack[ReadSettings],
+    ) -> Page[DocumentT]: ...
+
+    @overload
+    async def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: Projection,
+        **options: Unpack[ReadSettings],
+    ) -> Page[dict[str, Any]]: ...
+
+    async def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: Projection | None = None,
+        **options: Unpack[ReadSettings],
+    ) -> Page[Any]:
+        """Return the documents that match a filter.
+
+        Args:
+            filter: Conditions by dotted path, such as `{"age": {"$gte": 18}}`. None matches every document.
+            sort: Paths, where a leading `-` means descending, or a mapping such as `{"at": -1}`. `_key` breaks ties.
+            limit: The size of the page. Without it, all matches are returned.
+            after: The `next_cursor` of the previous page.
+            skip: The number of matches to leave out first. Unlike `after`, it takes time for each.
+            fields: Return only these paths and `_key`, as dicts. A mapping can also exclude paths and slice arrays.
+            options: `timeout`, `consistency` and `max_lag_ms`.
+        """
+        return await self._run(self._queries(**options).find(filter, sort, limit, fields, after, skip))
+
+    @overload
+    async def find_one(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        skip: int = 0,
+        fields: None = None,
+        **options: Unpack[ReadSettings],
+    ) -> DocumentT | None: ...
+
+    @overload
+    async def find_one(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        skip: int = 0,
+        fields: Projection,
+        **options: Unpack[ReadSettings],
+    ) -> dict[str, Any] | None: ...
+
+    async def find_one(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        skip: int = 0,
+        fields: Projection | None = None,
+        **options: Unpack[ReadSettings],
+    ) -> Any:
+        """Return the first document that `find` would, or None."""
+        return await self._run(self._queries(**options).find_one(filter, sort, fields, skip))
+
+    async def count(self, filter: Filter | None = None, **options: Unpack[ReadSettings]) -> int:
+        """Return the number of matching documents."""
+        return await self._handle.count(self._codec.fields.filter(filter), **options)
+
+    def iterate(
+        self, filter: Filter | None = None, *, sort: SortOrder | None = None, **options: Unpack[ReadSettings]
+    ) -> AsyncRowStream[DocumentT]:
+        """Iterate over any number of matching documents, which are fetched as they are taken."""
+        return AsyncRowStream(self._core, self._run, self._queries(**options).reader(filter, sort), self._codec.decode)
+
+    async def update_where(
+        self,
+        filter: Filter,
+        *,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        **operators: Unpack[UpdateOperators],
+    ) -> int:
+        """Update the documents that match a filter, and return their number. An empty filter is an error."""
+        return await self._run(self._queries(idempotency_key, timeout=timeout).update_where(filter, operators))
+
+    async def delete_where(
+        self, filter: Filter, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> int:
+        """Delete the documents that match a filter, and return their number. An empty filter is an error."""
+        return await self._run(self._queries(idempotency_key, timeout=timeout).delete_where(filter))
+
+    def changes(self, **options: Unpack[FeedSettings]) -> AsyncChangeFeed[DocumentT]:
+        """Iterate over the changes from now on, or `since` a position: at least once, and in order for each key."""
+        return AsyncChangeFeed(ChangeReader(self._core, self.name, codec=self._codec, **options), self._run)
+
+    async def create_index(self, fields: str | Sequence[str], **options: Unpack[IndexSettings]) -> Index:
+        """Create an index unless it exists, and wait until queries can use it. Creates a missing collection."""
+        names = [
+            field if has_expressions(options.get("expressions"), [field]) else self._codec.fields.paths(field)
+            for field in ([fields] if isinstance(fields, str) else fields)
+        ]
+        settings = self._with_stored_names(options, "stored")
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            return await self._handle.create_index(names, wait=True, **settings)
+        await self._run(ensure_collection(self._core, self.name, options.get("timeout")))
+        return await self._handle.create_index(names, wait=True, **settings)
+
+    async def vector_search(
+        self,
+        embedding: list[float] | Array,
+        top_k: int = 10,
+        filter: Filter | None = None,
+        **options: Unpack[VectorSettings],
+    ) -> list[VectorMatch]:
+        """Return the matching documents nearest to a vector. Each `doc` is a dict, since it lacks the vector."""
+        settings = self._with_stored_names(options, "attribute", "text_attribute", "text_attributes")
+        matches: list[VectorMatch] = []
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            matches = await self._handle.vector_search(embedding, top_k, self._codec.fields.filter(filter), **settings)
+        for match in matches:
+            match.doc.pop("_id", None)
+        return matches
+
+    async def graph_traverse(
+        self, start: str, max_depth: int | None = None, **options: Unpack[TraversalSettings]
+    ) -> list[str]:
+        """Follow this collection's edges from a vertex such as `airports/JFK`. Returns the vertices, nearest first."""
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            return await self._handle.graph_traverse(start, max_depth, **options)
+        return []
+
+    async def graph_paths(self, start: str, target: str, **options: Unpack[PathSettings]) -> list[GraphPath]:
+        """Return the shortest path between two vertices along this collection's edges, or the `k` shortest."""
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            return await self._handle.graph_paths(start, target, **self._with_stored_names(options, "weight"))
+        return []
+
+    async def append_points(
+        self, points: Points, *, tags: Tags = None, unit: TimeUnit | None = None, timeout: float | None = None
+    ) -> int:
+        """Append rows such as `[{"time": now, "usage": 12.5}]`, or columns, to time series. Returns their number."""
+        return await self._handle.append_points(points, tags=tags, unit=unit, timeout=timeout)
+
+    async def query_points(self, **options: Unpack[PointSettings]) -> list[SeriesFound]:
+        """Return the points of the series that match `tags`: raw, or `aggregates` for each window of `every`."""
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            return await self._handle.query_points(**options)
+        return []
+
+    def _queries(
+        self,
+        key: IdempotencyKey = False,
+        /,
+        timeout: float | None = None,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+    ) -> DocumentQueries:
+        return replace(self._handle._queries(timeout, consistency, max_lag_ms, idempotency_key=key), kind=self._codec)
+
+    def _decode(self, entity: entities.Entity[Any]) -> DocumentT:
+        document: DocumentT = self._codec.decode_entity(entity.doc, entity.key, entity.version)
+        return document
+
+    def _with_stored_names(self, options: Mapping[str, Any], *paths: str) -> dict[str, Any]:
+        return {name: self._codec.fields.paths(value) if name in paths else value for name, value in options.items()}
+
+    def __repr__(self) -> str:
+        return f"<AsyncDocumentCollection {self.name!r} namespace={self._handle.namespace!r}>"

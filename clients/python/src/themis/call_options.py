@@ -1,0 +1,187 @@
+"""The keyword options and small results of `Database` and its collections."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from enum import Enum
+from typing import Any, Final, TypeAlias, TypedDict
+
+import msgspec
+
+from themis._generated.models import ChangeType, EdgeDirection, IndexScope, IndexType, TimeUnit, VectorMetric
+from themis.arguments import keys_of
+from themis.entities import WriteResult
+from themis.errors import ConfigurationError
+from themis.keys import EntityKey
+from themis.options import Consistency
+
+__all__ = ["PendingWrite", "WriteReceipt"]
+
+
+class Unconditional(Enum):
+    """The default of `if_match`, so that a missing `_rev` is not mistaken for it."""
+
+    UNCONDITIONAL = "unconditional"
+
+
+UNCONDITIONAL: Final = Unconditional.UNCONDITIONAL
+Condition: TypeAlias = str | int | Unconditional | None
+"""The `_rev` that a document must have. None is an error; it is listed so that an optional field can be passed."""
+
+
+class WriteReceipt(msgspec.Struct, frozen=True):
+    """The result of `insert`, `put` and `patch`.
+
+    Attributes:
+        key: The document's `_key`.
+        rev: Its new `_rev`.
+        created: Whether it is new.
+    """
+
+    key: str
+    rev: str
+    created: bool
+
+
+class PendingWrite(msgspec.Struct, frozen=True):
+    """The result of a write in a transaction, which has no revision before the commit.
+
+    Attributes:
+        key: The document's `_key`.
+    """
+
+    key: str
+
+
+class ReadSettings(TypedDict, total=False):
+    """Options of a read; by default those of `connect`."""
+
+    timeout: float | None
+    consistency: Consistency | None
+    max_lag_ms: int | None
+
+
+class QuerySettings(ReadSettings, total=False):
+    """Options of a query, as `ThemisClient.with_options` describes them.
+
+    Attributes:
+        idempotency_key: Makes a repeat of the call write nothing twice. By default one is generated, to cover retries.
+    """
+
+    idempotency_key: str | None
+    batch_size: int
+    query_id: str
+    full_count: bool
+    count: bool
+    profile: bool
+    stream: bool
+    max_runtime_ms: int
+    memory_limit: int
+    atomic: bool
+    fail_on_warning: bool
+    max_warning_count: int
+    cache: bool
+    idle_ttl_s: int
+    optimizer_rules: Sequence[str]
+
+
+class FeedSettings(TypedDict, total=False):
+    """Options of a change feed, as `ThemisClient.changes` describes them."""
+
+    since: str
+    types: Sequence[ChangeType] | None
+    key_prefix: str | None
+    filter: Mapping[str, Any] | None
+    follow: bool
+    timeout: float | None
+
+
+class IndexSettings(TypedDict, total=False):
+    """Options of an index, as `ThemisClient.create_index` describes them."""
+
+    name: str
+    type: IndexType
+    unique: bool
+    sparse: bool
+    expire_after_s: int
+    stored: list[str]
+    dimensions: int
+    analyzer: str
+    scope: IndexScope
+    where: str
+    expressions: bool
+    timeout: float | None
+
+
+class VectorSettings(TypedDict, total=False):
+    """Options of a vector search, as `ThemisClient.vector_search` describes them."""
+
+    attribute: str
+    metric: VectorMetric
+    recall: float
+    text: str
+    text_attribute: str
+    text_attributes: list[str]
+    analyzer: str
+    timeout: float | None
+
+
+class TraversalSettings(TypedDict, total=False):
+    """Options of a traversal, as `ThemisClient.graph_traverse` describes them."""
+
+    min_depth: int
+    direction: EdgeDirection
+    limit: int
+    ids: bool
+    timeout: float | None
+
+
+class PathSettings(TypedDict, total=False):
+    """Options of a path search, as `ThemisClient.graph_paths` describes them."""
+
+    k: int
+    weight: str
+    direction: EdgeDirection
+    timeout: float | None
+
+
+class PointSettings(TypedDict, total=False):
+    """Options of a time series query, as `ThemisClient.query_points` describes them."""
+
+    tags: dict[str, Any]
+    start: Any
+    end: Any
+    fields: list[str]
+    every: str
+    aggregates: list[str]
+    fill: Any
+    by: list[str]
+    zone: str
+    unit: TimeUnit
+    timeout: float | None
+
+
+def receipt_of(result: WriteResult) -> WriteReceipt:
+    """Convert the result of a write."""
+    return WriteReceipt(result.key, str(result.version), bool(result.created))
+
+
+def revision_of(if_match: Condition) -> str | int | None:
+    """Return the required revision, if there is one. Raises ConfigurationError."""
+    if if_match is None:
+        raise ConfigurationError("if_match is None: pass a document's _rev, or leave it out to write unconditionally")
+    return None if isinstance(if_match, Unconditional) else if_match
+
+
+def key_list(keys: Iterable[EntityKey], method_for_filters: str) -> list[EntityKey]:
+    """List the keys of a bulk call. Raises ConfigurationError for a filter, whose paths would pass for keys."""
+    if isinstance(keys, Mapping):
+        raise ConfigurationError(f"a list of keys is expected, not a mapping: for a filter, call {method_for_filters}")
+    return keys_of(keys)
+
+
+def client_options(settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `QuerySettings` as the arguments of `ThemisClient.with_options`. Raises TypeError."""
+    if unknown := sorted(settings.keys() - QuerySettings.__optional_keys__):
+        raise TypeError(f"unknown option {unknown[0]!r}: pass bind parameters as a mapping, after the query")
+    return {"query_idempotency_key" if name == "idempotency_key" else name: each for name, each in settings.items()}

@@ -1,0 +1,237 @@
+"""What the function of `Database.transaction` reads and writes through."""
+
+# pyright: reportPrivateUsage=false
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, Generic, TypeVar, Unpack, overload
+
+from themis import queries
+from themis.call_options import (
+    UNCONDITIONAL,
+    Condition,
+    PendingWrite,
+    key_list,
+    revision_of,
+)
+from themis.collection import items_of
+from themis.document_codec import DocumentCodec
+from themis.document_collection import DocumentCollection
+from themis.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis.document_type import DocumentT
+from themis.errors import ConfigurationError
+from themis.filters import Projection, SortOrder
+from themis.flow import Flow
+from themis.formats import LOSSLESS
+from themis.json_codec import Document
+from themis.keys import EntityKey
+from themis.page import Page
+from themis.put_many import Documents
+from themis.query_result import Rows
+from themis.transaction import Transaction, TransactionCollection
+
+__all__ = ["DatabaseTransaction", "TransactionDocumentCollection"]
+
+_T = TypeVar("_T")
+_WRITES = ("insert", "put", "put_many", "patch", "update", "delete", "delete_many", "update_where", "delete_where")
+
+
+class DatabaseTransaction:
+    """A serializable transaction. It reads its own writes, which take effect together at the commit or not at all."""
+
+    def __init__(self, transaction: Transaction) -> None:
+        self._transaction = transaction
+        self._run = transaction._run_statement
+        transaction._require_awaiting(self, ["query"])
+
+    @overload
+    def collection(self, name: DocumentCollection[_T]) -> TransactionDocumentCollection[_T]: ...
+
+    @overload
+    def collection(self, name: str, type: None = None) -> TransactionDocumentCollection: ...
+
+    @overload
+    def collection(self, name: str, type: type[_T]) -> TransactionDocumentCollection[_T]: ...
+
+    def collection(
+        self, name: str | DocumentCollection[Any], type: type[Any] | None = None
+    ) -> TransactionDocumentCollection[Any]:
+        """Return a collection within this transaction: by name, or with the name, namespace and type of a handle."""
+        namespace = None
+        if not isinstance(name, str):
+            if name._core.router is not self._transaction._core.router:
+                raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
+            namespace, type, name = name._handle.namespace, type or name._codec.kind, name.name
+        handle = self._transaction.collection(name, namespace=namespace)
+        collection: TransactionDocumentCollection[Any] = TransactionDocumentCollection(
+            handle, DocumentCodec(type, name)
+        )
+        self._transaction._require_awaiting(collection, _WRITES)
+        return collection
+
+    @overload
+    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None) -> Rows: ...
+
+    @overload
+    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T]) -> Rows[_T]: ...
+
+    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[Any] | None = None) -> Rows:
+        """Run an AQL statement in this transaction, and return its rows. One that fails writes nothing."""
+        codec = DocumentCodec(type)
+        rows = self._run(
+            self._transaction._attempt._statement(
+                lambda core, send: queries.query(codec.reading(core), text, params or {}, send)
+            )
+        )
+        return codec.decode_rows(rows)
+
+
+class TransactionDocumentCollection(Generic[DocumentT]):
+    """A `DocumentCollection` within a transaction. A document gets its new `_rev` only at the commit."""
+
+    def __init__(self, handle: TransactionCollection, codec: DocumentCodec) -> None:
+        self._attempt = handle._attempt
+        self._collection = handle._collection
+        self._codec = codec
+        self._run = handle._run
+        self._run_statement = handle._run_statement
+
+    @property
+    def name(self) -> str:
+        """The collection's name."""
+        return self._collection.name
+
+    def get(self, key: EntityKey) -> DocumentT | None:
+        """Return a document, or None if there is none."""
+        flow: Flow[Any] = self._attempt.get(self._collection, key, self._codec)
+        document: DocumentT | None = self._run(flow)
+        return document
+
+    def get_many(self, keys: Iterable[EntityKey]) -> list[DocumentT | None]:
+        """Return documents in the order of their keys, with None for missing ones."""
+        return self._run(self._attempt.batch_get(self._collection, key_list(keys, "find"), self._codec))
+
+    def insert(self, document: Document) -> PendingWrite:
+        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
+        key = self._run(self._attempt.insert(self._collection, self._codec.encode(document)))
+        return PendingWrite(key)
+
+    def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+        """Create or replace the document of this key, whatever its own `_key` says."""
+        data = self._codec.encode_body(document)
+        written = self._run(self._attempt.put(self._collection, key, data, revision_of(if_match), None))
+        return PendingWrite(written)
+
+    def put_many(self, documents: Documents) -> int:
+        """Create or replace documents, and return their number."""
+        count = 0
+        for item in items_of(documents, LOSSLESS):
+            data = self._codec.encode_item(item)
+            if isinstance(item, tuple):
+                self._run(self._attempt.put(self._collection, data[0], data[1], None, None))
+            else:
+                self._run(self._attempt.insert(self._collection, data, replaces=True))
+            count += 1
+        return count
+
+    def patch(self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+        """Merge changes into a document. If there is none, EntityNotFound is raised at the latest by the commit."""
+        data = self._codec.encode_patch(changes)
+        written = self._run(self._attempt.patch(self._collection, key, data, revision_of(if_match)))
+        return PendingWrite(written)
+
+    def update(
+        self,
+        key: EntityKey,
+        *,
+        if_match: Condition = UNCONDITIONAL,
+        upsert: bool = False,
+        **operators: Unpack[UpdateOperators],
+    ) -> DocumentT:
+        """Apply `UpdateOperators`, and return the new document."""
+        flow = self._attempt.update(self._collection, self._codec, key, operators, revision_of(if_match), upsert)
+        updated: DocumentT = self._run_statement(flow)
+        return updated
+
+    def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
+        """Delete a document, and return whether it existed."""
+        count = self._run(self._attempt.delete_existing(self._collection, [key], revision_of(if_match)))
+        return count == 1
+
+    def delete_many(self, keys: Iterable[EntityKey]) -> int:
+        """Delete documents by key, and return how many existed."""
+        return self._run(self._attempt.delete_existing(self._collection, key_list(keys, "delete_where"), None))
+
+    @overload
+    def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: None = None,
+    ) -> Page[DocumentT]: ...
+
+    @overload
+    def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: Projection,
+    ) -> Page[dict[str, Any]]: ...
+
+    def find(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        limit: int | None = None,
+        after: str | None = None,
+        skip: int = 0,
+        fields: Projection | None = None,
+    ) -> Page[Any]:
+        """Return the documents that match a filter."""
+        return self._run_by_filter(lambda documents: documents.find(filter, sort, limit, fields, after, skip))
+
+    @overload
+    def find_one(
+        self, filter: Filter | None = None, *, sort: SortOrder | None = None, skip: int = 0, fields: None = None
+    ) -> DocumentT | None: ...
+
+    @overload
+    def find_one(
+        self, filter: Filter | None = None, *, sort: SortOrder | None = None, skip: int = 0, fields: Projection
+    ) -> dict[str, Any] | None: ...
+
+    def find_one(
+        self,
+        filter: Filter | None = None,
+        *,
+        sort: SortOrder | None = None,
+        skip: int = 0,
+        fields: Projection | None = None,
+    ) -> Any:
+        """Return the first document that `find` would, or None."""
+        return self._run_by_filter(lambda documents: documents.find_one(filter, sort, fields, skip))
+
+    def count(self, filter: Filter | None = None) -> int:
+        """Return the number of matching documents."""
+        return self._run_by_filter(lambda documents: documents.count(filter))
+
+    def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
+        """Update the documents that match a filter, and return their number."""
+        return self._run_by_filter(lambda documents: documents.update_where(filter, operators), writes=True)
+
+    def delete_where(self, filter: Filter) -> int:
+        """Delete the documents that match a filter, and return their number."""
+        return self._run_by_filter(lambda documents: documents.delete_where(filter), writes=True)
+
+    def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
+        return self._run_statement(self._attempt.by_filter(self._collection, self._codec, operation, writes=writes))

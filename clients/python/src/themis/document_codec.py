@@ -1,0 +1,197 @@
+"""Converts between the values of a `connect` handle and stored documents."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from datetime import time, timedelta
+from typing import Any, Final, get_origin
+
+import msgspec
+
+from themis.core import Core
+from themis.declared_fields import declared_fields
+from themis.documents import stored_fields
+from themis.errors import ConfigurationError
+from themis.exact_float import parse_float
+from themis.field_aliases import FieldTranslator
+from themis.field_codec import codec_of
+from themis.formats import LOSSLESS, warn_caller
+from themis.json_codec import encode_document
+from themis.model_patch import ModelPatch
+from themis.precise_times import with_nanoseconds
+from themis.pydantic_models import changed_fields, is_model, partial_members
+from themis.query_result import Rows
+from themis.standard_types import RealDateTypes
+from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
+
+__all__ = ["DocumentCodec"]
+
+_UPDATE_OPERATOR: Final = re.compile(
+    r"\$(set|unset|inc|mul|min|max|push|pull|pullAll|pop|rename|currentDate|add_?to_?set|set_?on_?insert)",
+    re.IGNORECASE,
+)
+_DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
+_FINE_FRACTION: Final = b".0000000"
+_LONG_NUMBER: Final = b"0" * 16
+
+
+class _Partial(dict[str, Any]):
+    """The fields that were set in a nested model."""
+
+
+class DocumentCodec:
+    """The codec of one handle, or of the rows of one query. Raises ConfigurationError and EncodingError.
+
+    Attributes:
+        kind: The type of the documents; None for dicts.
+        fields: Translates field names and operands.
+    """
+
+    def __init__(self, kind: Any, collection: str = "") -> None:
+        self.kind = kind
+        self.fields = FieldTranslator(Any if kind is None else kind, is_strict=True)
+        self._collection = collection
+        self._decoder = None if kind is None else decoder_of(kind)
+
+    # Reading
+
+    def reading(self, core: Core) -> Core:
+        """Return the core whose results this can decode."""
+        return core if self.kind is None else core.with_raw_numbers()
+
+    def decode(self, row: dict[str, Any]) -> Any:
+        """Decode a document as AQL returns it."""
+        row.pop("_id", None)
+        if self._decoder is None:
+            return row
+        return _with_all_digits(self._decoder.convert(row, self._collection), row)
+
+    def decode_entity(self, document: dict[str, Any] | None, key: str, version: int | None) -> Any:
+        """Decode a document as it is stored; None stays None."""
+        if document is None:
+            return None
+        return self.decode({"_key": key, "_rev": str(version), **document} if version else {"_key": key, **document})
+
+    def decode_row(self, row: Any) -> Any:
+        """Decode any row of a query."""
+        return row if self._decoder is None else _with_all_digits(self._decoder.convert_row(row), row)
+
+    def decode_rows(self, rows: Rows) -> Rows:
+        """Decode the result of a query in place, and issue its warnings."""
+        for warning in rows.warnings:
+            warn_caller(warning)
+        if self._decoder is not None:
+            rows[:] = map(self.decode_row, rows)
+        return rows
+
+    # Writing
+
+    def encode(self, document: Any) -> Any:
+        """Prepare a document that is stored under its own `_key`."""
+        if not issubclass(document.__class__, dict | Mapping):
+            if self._is_foreign(document):
+                document = _members(document, only_set=False)
+            else:
+                return msgspec.Raw(encode_document(document, formats=LOSSLESS))
+        for name in document:
+            if name.__class__ is str and name[:1] == "$" and _UPDATE_OPERATOR.fullmatch(name):
+                raise _operator_error(name)
+        return document if self.kind is None else self.fields.document(document)
+
+    def encode_body(self, document: Any) -> msgspec.Raw:
+        """Encode a document that is stored under a given key, whatever its own is."""
+        return msgspec.Raw(stored_fields(encode_document(self.encode(document), formats=LOSSLESS)))
+
+    def encode_item(self, item: Any) -> Any:
+        """Prepare an item of `put_many`: a document, or a key and a document."""
+        if not issubclass(item.__class__, tuple):
+            return self.encode(item)
+        if len(item) != 2:
+            raise ConfigurationError("each item must be a document or a (key, document) tuple")
+        return item[0], self.encode_body(item[1])
+
+    def encode_patch(self, changes: Any) -> Any:
+        """Prepare a patch."""
+        if is_model(changes):
+            if not self._is_foreign(changes):
+                return changes
+            return ModelPatch(bytes(self.encode_body(_members(changes, only_set=True))), {})
+        if issubclass(changes.__class__, Mapping):
+            for name in changes:
+                if str(name).startswith("$"):
+                    raise _operator_error(name)
+        return self.encode_body(changes)
+
+    def assignments(self, values: Any, *, only_set: bool) -> Any:
+        """Prepare the operand of `set`, so that an object of another type than the handle's uses its fields' codecs."""
+        if not self._is_foreign(values):
+            return values
+        members = _by_path(_members(values, only_set=only_set))
+        return {path: value for path, value in members if self.fields.paths(path) not in SYSTEM_ATTRIBUTES}
+
+    def _is_foreign(self, value: Any) -> bool:
+        """Whether this is a record of another class than the handle's, such as the model of a request body."""
+        if self.kind is None or value.__class__ is self.kind or not declared_fields(value.__class__):
+            return False
+        codec = codec_of(self.kind)
+        return bool(codec.fields) and not any(
+            (get_origin(one) or one) in value.__class__.__mro__ for one in codec.types
+        )
+
+
+def _members(record: Any, *, only_set: bool) -> dict[str, Any]:
+    """The unencoded values of a record by field name. With `only_set`, nested models are partial too."""
+    if not is_model(record):
+        values = {field.name: getattr(record, field.name) for field in declared_fields(record.__class__)}
+        return {name: value for name, value in values.items() if value is not msgspec.UNSET}
+    fields, nested = record.__class__.model_fields, partial_members(record) if only_set else {}
+    names = (changed_fields(record) if only_set else dict(record).keys()) - {n for n in fields if fields[n].exclude}
+    return {
+        name: _Partial(_members(value, only_set=True))
+        if is_model(value) and any(value is each for each in nested.values())
+        else value
+        for name, value in record
+        if name in names
+    }
+
+
+def _by_path(members: dict[str, Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
+    for name, value in members.items():
+        yield from _by_path(value, f"{prefix}{name}.") if isinstance(value, _Partial) else [(prefix + name, value)]
+
+
+def _operator_error(name: str) -> ConfigurationError:
+    return ConfigurationError(
+        f"{name!r:.80} would be stored as an attribute: for operators call update, such as update(key, set={{...}})"
+    )
+
+
+def _with_all_digits(decoded: Any, stored: Any) -> Any:
+    shape = msgspec.json.encode(stored).translate(_DIGITS)
+    return _restore(decoded, stored) if _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"") else decoded
+
+
+def _restore(value: Any, stored: Any) -> Any:
+    """Give a decoded value the digits that Python's types have rounded, so that writing it back changes nothing."""
+    kind = value.__class__
+    if kind is float and stored.__class__ in (int, msgspec.Raw):
+        exact = parse_float(f"{stored}.0" if stored.__class__ is int else bytes(stored).decode())
+        return exact if exact == value else value
+    if kind in (RealDateTypes.DATETIME, time, timedelta):
+        return with_nanoseconds(value, stored)
+    if kind in (list, tuple) and stored.__class__ is list and len(value) == len(stored):
+        return value.__class__(map(_restore, value, stored))
+    if stored.__class__ is not dict:
+        return value
+    if kind is dict:
+        return {name: _restore(member, stored.get(str(name))) for name, member in value.items()}
+    assign = msgspec.structs.force_setattr if hasattr(kind, "__struct_fields__") else object.__setattr__
+    for field in declared_fields(kind):
+        if field.stored_name in stored and field.name in getattr(kind, "model_fields", (field.name,)):
+            member = getattr(value, field.name, None)
+            if (restored := _restore(member, stored[field.stored_name])) is not member:
+                assign(value, field.name, restored)
+    if is_model(value) and value.model_extra:
+        value.model_extra.update(_restore(value.model_extra, stored))
+    return value
