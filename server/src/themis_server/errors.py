@@ -116,7 +116,8 @@ def model_mismatch(namespace: str, collection: str, model: str, requested: str) 
     """Return the error for a URN whose model is not that of its collection."""
     return ThemisServerError(
         ErrorCode.COLLECTION_MODEL_MISMATCH,
-        f"collection {collection!r} of namespace {namespace!r} is of model {model}, not {requested}",
+        f"collection {collection!r} of namespace {namespace!r} is of model {model}, not {requested}; "
+        "a collection gets its model when it is created, or from its first write",
         expected=model,
     )
 

@@ -199,7 +199,8 @@ def _require_model(collection: Collection) -> None:
     if model != MODEL:
         raise ThemisServerError(
             ErrorCode.COLLECTION_MODEL_MISMATCH,
-            f"{collection.name!r} is a collection of model {model}, and only those of model {MODEL} have points",
+            f"{collection.name!r} is a collection of model {model}, and only those of model {MODEL} have points: "
+            "create the collection with that model before its first write or index",
             model=model,
         )
 

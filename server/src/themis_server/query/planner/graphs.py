@@ -120,7 +120,8 @@ class GraphSearchBuilder:
         if collection.model != _MODEL:
             raise QueryError(
                 Number.COLLECTION_TYPE_INVALID,
-                f"{collection.name} is not an edge collection: its model is {collection.model}, not {_MODEL}",
+                f"{collection.name} is not an edge collection: its model is {collection.model}, not {_MODEL}; "
+                f"create it with the model {_MODEL} before its first write or index",
                 node.at,
             )
         return EdgeSource(collection=collection, direction=direction)
