@@ -103,3 +103,10 @@ def test_a_value_that_no_system_attribute_can_have_is_refused(name, value):
     for where in ({name: {"$ne": value}}, {name: {"$nin": ["ada", value]}}, {f"{name}.part": {"$ne": "ada"}}):
         with pytest.raises(ThemisServerError, match=name):
             parse_restrictive(where)
+
+
+@pytest.mark.parametrize("operand", [instant("123"), {"$in": [instant("123")]}])
+@pytest.mark.parametrize(("other", "warnings"), [("123000001", 0), ("123000000", 1)])
+def test_an_equality_warns_only_of_another_spelling(operand, other, warnings):
+    found = select(things([{"_key": one, "at": instant(one)} for one in ("123", other)]), {"at": operand})
+    assert (found.rows, len(found.warnings)) == (["123"], warnings)

@@ -14,7 +14,7 @@ from themis_server.query.execution.spilled_table import Entry, SpilledTable, ent
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection, Predicate
-from themis_server.query.values.timestamps import check_timestamps, other_lengths
+from themis_server.query.values.timestamps import check_equality, other_lengths
 
 _PACKED_KEYS: Final = 1024
 
@@ -41,7 +41,7 @@ class _TimestampTable(Table):
         if super().__contains__(key):
             return True
         for one, other in zip(_key_parts(key), self._sample, strict=False):
-            check_timestamps(self._run, one, other)
+            check_equality(self._run, one, other)
         return False
 
 

@@ -16,7 +16,7 @@ from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed,
 from themis_server.query.values.decimals import whole_number
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.order import equal
-from themis_server.query.values.timestamps import check_timestamps
+from themis_server.query.values.timestamps import check_equality
 
 _NUMBERS: Final[Any] = NUMBERS
 """Typed as Any, because mypy would otherwise narrow each tested value to `object`."""
@@ -219,7 +219,7 @@ Comparison = Callable[[Any, Any], bool]
 
 def checked_equality(run: Run, holds: Comparison, left: Any, right: Any) -> bool:
     """Apply `equal` or `unequal`, with the warning for timestamps."""
-    check_timestamps(run, left, right)
+    check_equality(run, left, right)
     return holds(left, right)
 
 

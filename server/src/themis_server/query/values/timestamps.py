@@ -50,6 +50,12 @@ def check_timestamps(run: Run, left: Any, right: Any) -> None:
         run.shared(check_timestamps, lambda: _warn(run, short, long))
 
 
+def check_equality(run: Run, left: Any, right: Any) -> None:
+    """Like `check_timestamps`, for `==`, which only a padded timestamp can get wrong."""
+    if left.__class__ is str and right.__class__ is str and (_is_padded(left) or _is_padded(right)):
+        check_timestamps(run, left, right)
+
+
 def _is_padded(long: str) -> bool:
     return long.startswith(_NO_FINER_DIGITS, _MILLISECONDS_END)
 
@@ -57,8 +63,8 @@ def _is_padded(long: str) -> bool:
 def check_membership(run: Run, value: Any, array: Any) -> None:
     """Check `value IN array` by the ends of the array, so that the cost does not depend on its length."""
     if array.__class__ is list and array:
-        check_timestamps(run, value, array[0])
-        check_timestamps(run, value, array[-1])
+        check_equality(run, value, array[0])
+        check_equality(run, value, array[-1])
 
 
 def check_sort_column(run: Run, sample: Any, values: Iterable[Any]) -> None:
@@ -96,6 +102,6 @@ def _warn(run: Run, short: str, long: str) -> None:
     run.warn(
         Number.INVALID_DATE_VALUE,
         f'the timestamp "{long}" has nine fractional digits (datetimes="sortable") and is compared as a string with '
-        f'"{short}", which has three, so equal times differ; write both with datetimes="milliseconds", or compare '
-        "their DATE_TIMESTAMP()",
+        f'"{short}", which has three, so equal times differ; write both with connect or datetimes="milliseconds", '
+        "or compare their DATE_TIMESTAMP()",
     )
