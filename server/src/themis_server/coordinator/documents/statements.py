@@ -15,6 +15,7 @@ from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.conditions import Condition
 from themis_server.query.filters.elements import ArrayMatching, by_elements, may_select_more, meets_array
+from themis_server.query.filters.negated_ranges import negated_intervals
 
 _ALL_ROWS: Final = 1 << 52
 _AMBIGUOUS_WRITE: Final = (
@@ -141,7 +142,10 @@ def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, Bin
     collection, where, matching = selection
     conditions = document_filters.parse_restrictive(where) if is_write else document_filters.parse(where)
     params = BindParameters({})
-    text = f"FOR d IN @@collection{filter_clauses(document_filters.with_matching(conditions, matching), params)}"
+    selecting = document_filters.with_matching(conditions, matching)
+    text = f"FOR d IN @@collection{filter_clauses(selecting, params)}"
+    if is_write:
+        text += filter_clauses(negated_intervals(selecting), params)
     params.values["@collection"] = collection.collection
     if matching != "checked":
         return text, params, ()

@@ -267,7 +267,7 @@ class IndexScanner:
         # Only their documents tell whether these entries match, or deserve a warning.
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
         for mismatch in mismatches(lookups[0][2], lookups[-1][3]):
-            doubtful += spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high)) or ()
+            doubtful += mismatch.spans(index, equal) or ()
         if others := _counterparts(equal):
             doubtful += spans_of(index, others, None, None) or ()
         if doubtful:
@@ -290,7 +290,7 @@ class IndexScanner:
         mismatch = None if field in self._checked else excluded_mismatch(low, high)
         if mismatch is None:
             return True
-        ranges = spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high))
+        ranges = mismatch.spans(index, equal)
         pages = None if ranges is None else self._sample(index, equal, ranges)
         if pages is None:
             return False
@@ -310,7 +310,7 @@ class IndexScanner:
             return True
         numeric = [Bound(one.value, warns=True) for one in bounds if one and not other_lengths(one.value)]
         for mismatch in mismatches(*numeric):
-            ranges = spans_of(index, equal, Bound(mismatch.low), Bound(mismatch.high))
+            ranges = mismatch.spans(index, equal)
             if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
                 return False
             field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)

@@ -1,31 +1,44 @@
 """Detects a number that is stored as a string and ordered against a number, for a warning and for `ordering_checks`.
 
-AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended.
+AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended. An ISO 8601 duration
+counts as a numeric string too: its number is its seconds.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+import sys
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
 from functools import partial
 from typing import Any, Final, NamedTuple
 
+from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.query.errors import Number
-from themis_server.query.execution.intervals import Bound
+from themis_server.query.execution.intervals import Bound, spans_of
 from themis_server.query.planner.steps import RowChecker
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
+from themis_server.query.values.durations import duration_seconds
 from themis_server.query.values.order import compare
 from themis_server.query.values.timestamps import check_timestamps, misordered_range
 
 _CHARACTERS_SHOWN: Final = 40
 _PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
-_NUMERIC_STRINGS: Final = ("+", ":")
-"""Bounds of the strings that begin with a sign, a point or a digit."""
+_NUMERIC_STRINGS: Final = (("+", ":"), ("P-", "PT:"))
+"""Bounds of the strings that begin with a sign, a point or a digit, and of the other durations."""
 _ALL_NUMBERS: Final = (True, "")
 """The values right below and right above all numbers."""
+
+
+def _by_value(operand: Any) -> int | float:
+    seconds = duration_seconds(operand) if operand.__class__ is str else None
+    return to_number(operand) if seconds is None else seconds
+
+
+def _holds_number(text: str) -> bool:
+    return is_numeric_text(text) or duration_seconds(text) is not None
 
 
 def check_ordering(run: Run, left: Any, right: Any) -> None:
@@ -34,7 +47,7 @@ def check_ordering(run: Run, left: Any, right: Any) -> None:
     Two strings are checked as timestamps.
     """
     text, number = (left, right) if left.__class__ is str else (right, left)
-    if text.__class__ is str and number.__class__ in NUMBERS and is_numeric_text(text):
+    if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
         if not run.orders_by_value:
             run.mismatch = text, number
         run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
@@ -48,7 +61,7 @@ def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
     for value in values:
         if number is None and value.__class__ in NUMBERS:
             number = value
-        elif text is None and value.__class__ is str and is_numeric_text(value):
+        elif text is None and value.__class__ is str and _holds_number(value):
             text = value
         if number is not None and text is not None:
             check_ordering(run, text, number)
@@ -63,9 +76,13 @@ def describe_mismatch(text: str, number: object) -> str:
             f'the decimals "{text[:_CHARACTERS_SHOWN]}" and "{number[:_CHARACTERS_SHOWN]}" are strings, and are '
             "ordered as text; use TO_NUMBER() on both, or store decimals as numbers"
         )
+    other = "a range of numbers" if number == sys.float_info.max else f"the number {number}"
+    remedy = "use TO_NUMBER() on the string, or store the value as a number"
+    if not is_numeric_text(text):
+        remedy = "store durations as seconds, as connect does when it writes a typed document back"
     return (
-        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against the number {number}, and every string is greater '
-        "than every number; use TO_NUMBER() on the string, or store the value as a number"
+        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other}, and every string is greater '
+        f"than every number; {remedy}"
     )
 
 
@@ -78,9 +95,9 @@ def compare_operands(run: Run, left: Any, right: Any) -> int:
         if order != by_type:
             run.mismatch = left, right
         return order
-    if text.__class__ is not str or number.__class__ not in NUMBERS or not is_numeric_text(text):
+    if text.__class__ is not str or number.__class__ not in NUMBERS or not _holds_number(text):
         return by_type
-    order = compare(to_number(left), to_number(right)) if run.orders_by_value else by_type
+    order = compare(_by_value(left), _by_value(right)) if run.orders_by_value else by_type
     if order != by_type or not run.orders_by_value:  # an error should name values for which the two orders differ
         run.mismatch = text, number
     return order
@@ -109,27 +126,35 @@ class LazyCheck:
 
 
 class TypeMismatch(NamedTuple):
-    """A bound, and the range of the values that `check_ordering` may warn of when they are compared with it."""
+    """A bound, and the ranges of the values that `check_ordering` may warn of when they are compared with it."""
 
     bound: Any
-    low: Any
-    high: Any
+    ranges: tuple[tuple[Any, Any], ...]
+
+    def spans(self, index: Index, equal: Sequence[Sequence[Any]]) -> list[Span] | None:
+        """Return where an index has such values; None if it cannot tell."""
+        found: list[Span] = []
+        for low, high in self.ranges:
+            if (some := spans_of(index, equal, Bound(low), Bound(high))) is None:
+                return None
+            found += some
+        return list(dict.fromkeys(found))
 
 
 def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
     """Return the values to warn of when they are compared with any of some bounds."""
     found = [excluded_mismatch(bound, bound) for bound in bounds]
-    return list({one.low: one for one in found if one is not None}.values())
+    return list({one.ranges: one for one in found if one is not None}.values())
 
 
 def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
     """Return the values to warn of that an index range with these bounds leaves out."""
     if high is not None and high.warns and high.value.__class__ in NUMBERS:
-        return TypeMismatch(high.value, *_NUMERIC_STRINGS)
+        return TypeMismatch(high.value, _NUMERIC_STRINGS)
     if low is not None and (others := misordered_range(low.value)) and others[0] < low.value:
-        return TypeMismatch(low.value, *others)
+        return TypeMismatch(low.value, (others,))
     if high is not None and (others := misordered_range(high.value)) and others[0] > high.value:
-        return TypeMismatch(high.value, *others)
-    if low is not None and low.warns and low.value.__class__ is str and is_numeric_text(low.value):
-        return TypeMismatch(low.value, *_ALL_NUMBERS)
+        return TypeMismatch(high.value, (others,))
+    if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
+        return TypeMismatch(low.value, (_ALL_NUMBERS,))
     return None

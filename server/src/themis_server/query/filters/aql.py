@@ -68,6 +68,8 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
         return _TYPE_TESTS[operand].format(field=attribute(names))
     if sign == "$outside":
         return f"!IN_RANGE({attribute(names)}, {params.bind(operand[0])}, {params.bind(operand[1])}, true, true)"
+    if sign == "$interval":  # NOEVAL keeps an index from answering in place of the comparisons
+        return f"NOEVAL(IN_RANGE({attribute(names)}, {', '.join(map(params.bind, operand))}))"
     if sign == "$exists":
         return f"{'' if operand else '!'}HAS({attribute(names[:-1])}, {params.bind(names[-1])})"
     field, value = attribute(names), params.bind(operand)
