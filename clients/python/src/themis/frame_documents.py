@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-import re
 import warnings
 from collections.abc import Iterator
-from datetime import datetime, time, timedelta
+from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any, Final, Protocol, runtime_checkable
 
 from themis.arrays import as_builtin
+from themis.errors import EncodingError
 from themis.files.arrow import ConversionCallback, batch_to_documents, to_json_value
 from themis.files.reader import CHUNK_ROWS, is_list, is_object
 from themis.frames import load
+from themis.precise_times import plus_nanoseconds
 
 __all__ = ["Frame", "documents"]
 
-_TIME_TYPE: Final = re.compile(r"\b(timestamp|duration|time32|time64)\[")
+_NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 
 
 @runtime_checkable
@@ -30,7 +32,8 @@ class Frame(Protocol):
 def documents(frame: Frame, *, digits: int | None = None, lossless: bool = False) -> Iterator[dict[str, Any]]:
     """Yield the rows of a frame; `digits` and `lossless` are those of the client's `ValueFormats`.
 
-    Warns once for each kind of value that JSON cannot represent exactly.
+    With `lossless`, values are left to the client's encoder, and EncodingError is raised for one that Python lacks.
+    Otherwise it warns once for each kind of value that JSON cannot represent exactly.
     """
     reported: set[str] = set()
 
@@ -48,18 +51,36 @@ def _from_arrow(
 ) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
     reader = pyarrow.RecordBatchReader.from_stream(frame)
-    # These columns are left to the client's encoder.
-    times = [field.name for field in reader.schema if lossless and _TIME_TYPE.search(str(field.type))]
+    scalars = partial(_python_values, pyarrow) if lossless else None
     for batch in reader:
         for start in range(0, batch.num_rows, CHUNK_ROWS):
-            chunk = batch.slice(start, CHUNK_ROWS)
-            if not times:
-                yield from batch_to_documents(pyarrow, chunk, report, digits=digits)
-                continue
-            others = chunk.drop_columns(times)
-            rest = iter(batch_to_documents(pyarrow, others, report, digits=digits) if others.num_columns else ())
-            for row in chunk.select(times).to_pylist():
-                yield {name: value for name, value in row.items() if value is not None} | next(rest, dict[str, Any]())
+            yield from batch_to_documents(
+                pyarrow, batch.slice(start, CHUNK_ROWS), report, digits=digits, scalars=scalars
+            )
+
+
+def _python_values(pyarrow: Any, array: Any) -> list[Any]:
+    """Like `to_pylist`, which drops the nanoseconds of a time of day, and needs pandas for the others."""
+    types, kind = pyarrow.types, array.type
+    if types.is_interval(kind):
+        raise EncodingError(f"a column of the type {kind} cannot be encoded: cast it to a duration")
+    is_duration, is_time = types.is_duration(kind), types.is_time(kind)
+    epoch = datetime(1970, 1, 1, tzinfo=UTC if getattr(kind, "tz", None) else None)
+
+    def convert(count: int) -> Any:
+        micros, nanos = divmod(count * _NANOSECONDS[kind.unit], 1000)
+        span = timedelta(microseconds=micros)
+        if is_time and span.days:
+            raise OverflowError(f"{span} is not a time of day")
+        return plus_nanoseconds(span if is_duration else (epoch + span).time() if is_time else epoch + span, nanos)
+
+    try:
+        if not (is_duration or is_time or types.is_timestamp(kind)):
+            return list(array.to_pylist())
+        counts = array.view(pyarrow.int64() if kind.bit_width == 64 else pyarrow.int32()).to_pylist()
+        return [None if count is None else convert(count) for count in counts]
+    except OverflowError as error:
+        raise EncodingError(f"a column of the type {kind} cannot be encoded: {error}") from error
 
 
 def _from_pandas(
@@ -83,8 +104,9 @@ def _from_pandas(
             return {name: convert(member) for name, member in value.items()}
         if is_list(value):
             return [convert(member) for member in value]
-        is_left = isinstance(value, (datetime, time, timedelta) if lossless else datetime)
-        return value if is_left else to_json_value(value, report)
+        if lossless:
+            return None if is_missing(value) else value
+        return value if isinstance(value, datetime) else to_json_value(value, report)
 
     for start in range(0, len(frame), CHUNK_ROWS):
         for row in frame.iloc[start : start + CHUNK_ROWS].to_dict("records"):

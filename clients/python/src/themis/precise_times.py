@@ -12,7 +12,7 @@ import msgspec
 from themis.formats import sortable_text
 from themis.standard_types import RealDateTypes
 
-__all__ = ["duration_of", "encode_time", "with_nanoseconds"]
+__all__ = ["duration_of", "encode_time", "plus_nanoseconds", "with_nanoseconds"]
 
 _MICROSECOND: Final = timedelta(microseconds=1)
 _FINE_DIGITS: Final = re.compile(r"(?<=\.\d{6})\d+")
@@ -62,6 +62,19 @@ def duration_of(seconds: int | msgspec.Raw) -> timedelta:
         return timedelta(microseconds=_nanoseconds(seconds) // 1000)
     except OverflowError:
         raise ValueError("a duration must be shorter than a billion days") from None
+
+
+def plus_nanoseconds(value: datetime | time | timedelta, nanos: int) -> Any:
+    """Return a value with up to 999 more nanoseconds."""
+    if not nanos:
+        return value
+    precise: _Nanoseconds
+    if isinstance(value, timedelta):
+        precise = PreciseTimedelta(value.days, value.seconds, value.microseconds)
+    else:
+        precise = (PreciseTime if isinstance(value, time) else PreciseDatetime).fromisoformat(value.isoformat())
+    precise.nanosecond = nanos
+    return precise
 
 
 def with_nanoseconds(decoded: datetime | time | timedelta, stored: Any) -> Any:

@@ -21,21 +21,32 @@ __all__ = ["ConversionCallback", "batch_to_documents", "to_json_value"]
 ConversionCallback: TypeAlias = Callable[[str, str], None]
 """Called for each lossy conversion, with the kind of conversion and a message about the value."""
 
+ScalarReader: TypeAlias = Callable[[Any], list[Any]]
+"""Returns the values of an array that is not nested."""
+
 _NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
 _INTEGERS: Final = range(-(1 << 63), 1 << 64)
 
 
 def batch_to_documents(
-    pyarrow: Any, batch: Any, report: ConversionCallback, *, digits: int | None = None
+    pyarrow: Any,
+    batch: Any,
+    report: ConversionCallback,
+    *,
+    digits: int | None = None,
+    scalars: ScalarReader | None = None,
 ) -> list[dict[str, Any]]:
-    """Convert a batch to documents, omitting nulls. `digits` fixes the number of fractional digits of timestamps."""
+    """Convert a batch to documents, omitting nulls. `digits` fixes the number of fractional digits of timestamps.
+
+    `scalars` replaces the conversion of values to JSON types; JSON columns then keep all digits too.
+    """
     documents: list[dict[str, Any]] = [{} for _ in range(batch.num_rows)]
     for field, column in zip(batch.schema, batch.columns, strict=True):
         flags, name = flags_of(field), field.name
-        converter = _Converter(pyarrow, name, report, is_sparse=SPARSE in flags, digits=digits)
+        converter = _Converter(pyarrow, name, report, is_sparse=SPARSE in flags, digits=digits, scalars=scalars)
         for document, value in zip(documents, converter.values(column), strict=True):
             if value is not None:
-                document[name] = msgspec.json.decode(value) if JSON in flags else value
+                document[name] = converter.decode(value) if JSON in flags else value
             elif NULLS in flags:
                 document[name] = None
     return documents
@@ -45,8 +56,17 @@ class _Converter:
     """Converts a column by its Arrow type, level by level: Python's own types lack nanoseconds and distant years."""
 
     def __init__(
-        self, pyarrow: Any, name: str, report: ConversionCallback, *, is_sparse: bool, digits: int | None
+        self,
+        pyarrow: Any,
+        name: str,
+        report: ConversionCallback,
+        *,
+        is_sparse: bool,
+        digits: int | None,
+        scalars: ScalarReader | None,
     ) -> None:
+        self.decode = msgspec.json.Decoder(float_hook=None if scalars is None else Decimal).decode
+        self._scalars = scalars
         self._digits = digits
         self._pyarrow, self._types, self._is_sparse = pyarrow, pyarrow.types, is_sparse
         self._report: ConversionCallback = lambda kind, message: report(f"{name} {kind}", f"{name}: {message}")
@@ -66,6 +86,8 @@ class _Converter:
             items = iter(self.values(array.flatten()))
             lengths = array.value_lengths().to_pylist()
             return [None if length is None else [next(items) for _ in range(length)] for length in lengths]
+        if self._scalars is not None:
+            return self._scalars(array)
         if types.is_temporal(type_) and not types.is_interval(type_):
             counts = array.view(self._pyarrow.int64() if type_.bit_width == 64 else self._pyarrow.int32()).to_pylist()
             convert = self._temporal(type_)
@@ -80,7 +102,7 @@ class _Converter:
         if name == "arrow.uuid":
             return [None if data is None else str(UUID(bytes=data)) for data in array.storage.to_pylist()]
         if name == "arrow.json":
-            return [None if text is None else msgspec.json.decode(text) for text in array.storage.to_pylist()]
+            return [None if text is None else self.decode(text) for text in array.storage.to_pylist()]
         return self.values(array.storage if name != "arrow.bool8" else array.storage.cast(self._pyarrow.bool_()))
 
     def _structs(self, array: Any) -> list[Any]:
@@ -118,7 +140,9 @@ class _Converter:
 def _mapping(entries: list[dict[str, Any]]) -> Any:
     """A map as an object; as a list of pairs if a key occurs twice."""
     pairs = [list(entry.values()) for entry in entries]
-    found = {key if isinstance(key, str) else msgspec.json.encode(key).decode(): value for key, value in pairs}
+    found = {
+        key if isinstance(key, str) else msgspec.json.encode(key).decode().strip('"'): value for key, value in pairs
+    }
     return found if len(found) == len(pairs) else pairs
 
 
