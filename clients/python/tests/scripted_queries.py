@@ -7,6 +7,8 @@ import re
 from typing import Any
 
 from clients.python.tests.scripted_server import Reply, ScriptedServer, problem
+from themis.testing import json_response
+from themis.transport.message import Response
 
 STATS = {"documents_scanned": 0, "documents_looked_up": 0, "execution_time_s": 0.01, "memory_bytes_max": 0}
 
@@ -59,6 +61,12 @@ class ScriptedQueries:
         extra = {"warnings": warnings, "stats": {"writes_executed": 0, "writes_ignored": 0, **STATS}}
         more = {"cursor": "node-1-7f-2"} if end < self._rows else {}
         return _json({"query_id": "q", "results": list(range(after + 1, end + 1)), "extra": extra, **more})
+
+
+def query_response(rows: list[Any], **members: Any) -> Response:
+    """A batch of rows, for a `FakeTransport`."""
+    extra = {"warnings": [], "stats": {"writes_executed": 0, "writes_ignored": 0, **STATS}}
+    return json_response(200, {"query_id": "q", "results": rows, "extra": extra, **members})
 
 
 def wrong_query(line: int, column: int) -> Reply:

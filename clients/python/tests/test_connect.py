@@ -16,7 +16,9 @@ import pytest
 from pydantic import BaseModel, Field, PlainSerializer, create_model, field_serializer
 
 import themis
+from clients.python.tests.scripted_queries import query_response
 from themis import ConfigurationError, EncodingError, ThemisClient
+from themis.collection import items_of
 from themis.document_codec import DocumentCodec
 from themis.field_aliases import stored_request
 from themis.formats import LOSSLESS
@@ -78,6 +80,36 @@ def test_values_without_a_stored_form_are_refused(name: str) -> None:
             for value in (TYPES[name][1](text), [TYPES[name][1](text)] * 20):
                 with pytest.raises(EncodingError):
                     written({"v": value})
+
+
+@pytest.mark.parametrize("library", ["arrow", "polars", "pandas"])
+def test_frames_are_encoded_like_documents(library: str) -> None:
+    import polars
+    import pyarrow
+
+    def stored(column: Any) -> str:
+        table = pyarrow.table({"v": column})
+        convert = {"arrow": pyarrow.table, "polars": polars.from_arrow, "pandas": pyarrow.Table.to_pandas}[library]
+        return written(next(items_of(convert(table), LOSSLESS)))
+
+    for value, text in [
+        (b"text", '"dGV4dA=="'),
+        (Decimal("12345678901234567890.10"), "12345678901234567890.10"),
+        (datetime.fromisoformat("1969-03-01T12:00:00.000001Z"), '"1969-03-01T12:00:00.000001000Z"'),
+        (datetime.fromisoformat("2026-03-01T12:00"), '"2026-03-01T12:00:00.000"'),
+        (time(8, 30, 0, 500_000), '"08:30:00.500000"'),
+        (date(2026, 3, 1), '"2026-03-01"'),
+        (timedelta(days=2), "172800"),
+    ]:
+        assert stored([value]) == text
+        assert stored([[{"a": value}, None]]) == f'[{{"a":{text}}},null]'
+    assert stored(pyarrow.array([-1], pyarrow.duration("ns"))) == "-0.000000001"
+    assert stored(pyarrow.array([-1], pyarrow.timestamp("ns", "Europe/Berlin"))) == '"1969-12-31T23:59:59.999999999Z"'
+    if library != "pandas":  # it has no such type
+        assert stored(pyarrow.array([1], pyarrow.time64("ns"))) == '"00:00:00.000000001"'
+    for refused in ([float("inf")], pyarrow.array([10**15], pyarrow.timestamp("ms"))):
+        with pytest.raises(EncodingError):
+            stored(refused)
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -233,3 +265,14 @@ def test_the_older_client_refuses_to_write_by_the_order_of_durations() -> None:
             with pytest.raises(ConfigurationError, match="durations as text"):
                 write()
     assert transport.requests == []
+
+
+def test_the_older_client_reads_but_does_not_write_by_a_range_over_unordered_text() -> None:
+    transport, overdue = FakeTransport(lambda _: query_response([])), {"due": {"$lt": DAY}}
+    with ThemisClient("http://fake", transport=transport) as db:
+        invoices = db.collection("invoices", type=Invoice)
+        with pytest.warns(UserWarning, match="does not sort"):
+            assert invoices.find(overdue) == []
+        with pytest.raises(ConfigurationError, match="does not sort"):
+            invoices.delete_where(overdue)
+    assert len(transport.requests) == 1

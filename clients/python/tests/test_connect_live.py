@@ -7,7 +7,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from pathlib import Path
@@ -22,6 +22,7 @@ from themis import ConfigurationError, Database, DuplicateKey, ForeignKeyDefinit
 pytestmark = pytest.mark.medium
 
 MINUTE = timedelta(minutes=1)
+LONG = Decimal("12345678901234567890.10")
 Cents = Annotated[
     Decimal,
     PlainSerializer(lambda amount: int(amount * 100)),
@@ -34,6 +35,17 @@ class Lap:
     took: timedelta
     _key: str | None = None
     _rev: str | None = None
+
+
+@dataclass
+class Stop:
+    embedding: list[float]
+    fare: Decimal | None = None
+
+
+class Road(BaseModel):
+    start: str = Field(alias="_from")
+    end: str = Field(alias="_to")
 
 
 class Post(BaseModel, extra="forbid"):
@@ -116,21 +128,55 @@ def test_a_missing_collection_is_empty_and_can_be_indexed(db: Database) -> None:
     assert (it.get("a"), it.get_many(["a"]), it.count(), it.delete_many(["a"])) == (None, [None], 0, 0)
     assert it.find() == list(it.iterate()) == it.vector_search([1.0]) == it.query_points() == []
     assert it.graph_traverse("v/a") == it.graph_paths("v/a", "v/b") == []
-    indexes = [it.create_index(["price", "tips[*]"]) for _ in range(2)]
+    indexes = [it.create_index([field, "tips[*]"]) for field in ("-price", "price")]
     assert [(index.fields, index.state) for index in indexes] == [(["cents", "tips[*]"], "ready")] * 2
     assert [each.name for each in db.admin.list_collections()] == ["parcels"]
 
 
 def test_edges_vectors_and_points(db: Database) -> None:
-    db.admin.create_collection("roads", "graph")
-    db.collection("stops").put_many({"a": {"embedding": [1, 0], "tags": ["x"]}, "b": {"embedding": [0, 1]}})
-    roads, load = db.collection("roads"), db.collection("load")
-    roads.put("ab", {"_from": "stops/a", "_to": "stops/b"})
+    stops, roads, load = db.collection("stops"), db.collection("roads"), db.collection("load")
+    stops.put_many({"a": {"embedding": [1, 0], "tags": ["x"], "fare": LONG}, "b": {"embedding": [0, 1]}})
+    receipt = roads.put("ab", {"_from": "stops/a", "_to": "stops/b"})
+    assert asdict(receipt) == {"key": "ab", "rev": roads.get("ab")["_rev"], "created": True}
     assert roads.get("ab") == roads.find_one()
-    assert roads.graph_traverse("stops/a", ids=True) == ["stops/b"]
-    (match,) = db.collection("stops").vector_search([0, 1], filter={"tags": "x"})
-    assert match.doc.keys() == {"_key", "_rev", "tags"}
+    assert roads.graph_traverse("stops/a") == ["stops/b"]
+    assert roads.graph_paths("stops/a", "stops/b") == [themis.DocumentPath(["stops/a", "stops/b"], ["roads/ab"], 1)]
+    assert stops.vector_search([0, 1], filter={"tags": "x"}) == [themis.DocumentMatch("a", 0, stops.get("a"))]
+    typed = db.collection("stops", Stop)
+    assert [match.doc for match in typed.vector_search([0, 1])] == [Stop([0, 1]), Stop([1, 0], LONG)]
     assert load.append_points([{"time": 1, "value": 2}]) == len(load.query_points()) == 1
+
+
+@pytest.mark.parametrize("in_transaction", [False, True])
+def test_edges_create_a_graph_collection(db: Database, in_transaction: bool) -> None:
+    edge, road = {"_from": "stops/a", "_to": "stops/b"}, Road(_from="stops/a", _to="stops/b")
+    db.collection("document_existing").put("a", {})
+
+    def write(within: Any) -> None:
+        within.collection("graph_insert").insert(edge)
+        within.collection("graph_many", Road).put_many([road, ("b", road)])
+        within.collection("graph_upsert", Road).update("a", set={"start": "s/a", "end": "s/b"}, upsert=True)
+        within.collection("graph_model").update("a", set_on_insert=road, upsert=True)
+        read = within.collection("graph_read")
+        assert (read.get("a"), read.get("b"), read.delete("c"), read.count()) == (None, None, False, 0)
+        read.put("a", edge)
+        assert (read.get("a")["_to"], read.count()) == ("stops/b", 1)
+        within.collection("document_existing").put_many([edge])
+        within.collection("document_mail").insert({"_from": "ann", "_to": "bob"})
+        within.collection("document_mixed").put_many([{}, edge])
+
+    db.transaction(write) if in_transaction else write(db)
+    models = {each.name: each.model for each in db.admin.list_collections()}
+    assert (len(models), models) == (8, {name: name.partition("_")[0] for name in models})
+
+
+def test_a_view_is_closed_only_with_its_database(db: Database) -> None:
+    with db.with_options(timeout=60) as view:
+        notes = view.collection("notes")
+    assert notes.count() == db.collection("notes").count() == 0
+    db.close()
+    with pytest.raises(themis.ClientClosed):
+        notes.count()
 
 
 def test_durations_are_ordered_and_older_ones_survive(db: Database, endpoint: str) -> None:
@@ -141,11 +187,13 @@ def test_durations_are_ordered_and_older_ones_survive(db: Database, endpoint: st
         with pytest.warns(UserWarning, match="durations as text"):
             older.collection("laps").find({"took": {"$lt": MINUTE}})
     assert laps.delete_where({"took": {"$lt": timedelta(seconds=9)}}) == 1
-    assert laps.delete_where({"took": {"$not": {"$gte": MINUTE}}}) == 1
+    with pytest.raises(themis.QueryError):
+        laps.delete_where({"took": {"$not": {"$gte": MINUTE}}})
     with pytest.raises(themis.QueryError):
         laps.update("old", min={"took": timedelta(days=3)})
     assert laps.update("100", inc={"took": MINUTE}).took == timedelta(seconds=160)
-    assert [lap.took.total_seconds() for lap in laps.iterate(sort="took")] == [160, 200_000, 172_800]
+    with pytest.warns(themis.QueryWarning, match="store durations as seconds"):
+        assert [lap.took.total_seconds() for lap in laps.iterate(sort="took")] == [9, 160, 200_000, 172_800]
 
 
 @pytest.mark.slow

@@ -64,6 +64,8 @@ if TYPE_CHECKING:
     from themis.batch_result import BatchGetResult as BatchGetResult
     from themis.batch_result import BatchResult as BatchResult
     from themis.batch_result import PutManyResult as PutManyResult
+    from themis.call_options import DocumentMatch as DocumentMatch
+    from themis.call_options import DocumentPath as DocumentPath
     from themis.call_options import PendingWrite as PendingWrite
     from themis.call_options import WriteReceipt as WriteReceipt
     from themis.changes import AsyncChangeFeed as AsyncChangeFeed
@@ -198,6 +200,8 @@ __all__ = [
     "DatetimeOrderWarning",
     "DiskFull",
     "DocumentCollection",
+    "DocumentMatch",
+    "DocumentPath",
     "DuplicateKey",
     "EdgeDefinition",
     "EncodingError",
@@ -309,7 +313,7 @@ _MODULES = {
     "client": ["ThemisClient"],
     "cluster": ["NodeHealth"],
     "collection": ["AsyncCollectionHandle", "CollectionHandle"],
-    "call_options": ["PendingWrite", "WriteReceipt"],
+    "call_options": ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"],
     "connection": ["ConnectOptions", "connect", "connect_async"],
     "database": ["Database"],
     "database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from enum import Enum
-from typing import Any, Final, TypeAlias, TypedDict
-
-import msgspec
+from typing import Any, Final, Generic, TypeAlias, TypedDict
 
 from themis._generated.models import ChangeType, EdgeDirection, IndexScope, IndexType, TimeUnit, VectorMetric
 from themis.arguments import keys_of
+from themis.document_type import DocumentT
 from themis.entities import WriteResult
 from themis.errors import ConfigurationError
 from themis.keys import EntityKey
 from themis.options import Consistency
 
-__all__ = ["PendingWrite", "WriteReceipt"]
+__all__ = ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"]
 
 
 class Unconditional(Enum):
@@ -29,7 +29,9 @@ Condition: TypeAlias = str | int | Unconditional | None
 """The `_rev` that a document must have. None is an error; it is listed so that an optional field can be passed."""
 
 
-class WriteReceipt(msgspec.Struct, frozen=True):
+# Results are dataclasses, because web frameworks can return those as JSON.
+@dataclass(frozen=True, slots=True)
+class WriteReceipt:
     """The result of `insert`, `put` and `patch`.
 
     Attributes:
@@ -43,7 +45,8 @@ class WriteReceipt(msgspec.Struct, frozen=True):
     created: bool
 
 
-class PendingWrite(msgspec.Struct, frozen=True):
+@dataclass(frozen=True, slots=True)
+class PendingWrite:
     """The result of a write in a transaction, which has no revision before the commit.
 
     Attributes:
@@ -51,6 +54,36 @@ class PendingWrite(msgspec.Struct, frozen=True):
     """
 
     key: str
+
+
+@dataclass(frozen=True)
+class DocumentMatch(Generic[DocumentT]):
+    """A result of `vector_search`.
+
+    Attributes:
+        key: The document's `_key`.
+        score: Its similarity; higher is nearer.
+        doc: The document, as `get` returns it.
+    """
+
+    key: str
+    score: float
+    doc: DocumentT
+
+
+@dataclass(frozen=True, slots=True)
+class DocumentPath:
+    """A result of `graph_paths`.
+
+    Attributes:
+        nodes: The IDs of the vertices, such as `airports/JFK`, from the start to the target.
+        edges: The IDs of the edges between them.
+        weight: The total weight of the edges; without the option `weight`, their number.
+    """
+
+    nodes: list[str]
+    edges: list[str]
+    weight: float
 
 
 class ReadSettings(TypedDict, total=False):
@@ -132,7 +165,6 @@ class TraversalSettings(TypedDict, total=False):
     min_depth: int
     direction: EdgeDirection
     limit: int
-    ids: bool
     timeout: float | None
 
 

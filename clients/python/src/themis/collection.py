@@ -64,7 +64,8 @@ class CollectionHandle(CollectionMethods[DocumentT], FilterMethods[DocumentT], H
         def send(batch: Batch) -> Outcome:
             try:
                 return self._run(
-                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered)
+                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered),
+                    edges=loader.writes_edges(batch),
                 )
             except ThemisError as error:
                 return error
@@ -203,7 +204,8 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
         async def send(batch: Batch) -> Outcome:
             try:
                 return await self._run(
-                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered)
+                    lambda keys: put_encoded(self._core, batch.items(keys), timeout, ordered=loader.is_ordered),
+                    edges=loader.writes_edges(batch),
                 )
             except ThemisError as error:
                 return error

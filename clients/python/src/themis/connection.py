@@ -109,5 +109,5 @@ def _open(kind: type[_Client], target: Target, options: ConnectOptions) -> tuple
         # Handles and copies share the driver. Other exit handlers may still need the node.
         detach = weakref.finalize(client._driver, attachment.detach)
         detach.atexit = False
-    client._core = client._core.with_options(formats=LOSSLESS, retries_write_queries=True)
+    client._core = client._core.with_options(formats=LOSSLESS, retries_write_queries=True, reruns_reads=True)
     return client, detach

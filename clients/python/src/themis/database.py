@@ -39,7 +39,10 @@ _T = TypeVar("_T")
 class Database:
     """One namespace of a cluster, and the connections to its nodes. Calls raise the errors of `themis.errors`."""
 
-    def __init__(self, client: ThemisClient, detach: Callable[[], object] | None = None) -> None:
+    def __init__(
+        self, client: ThemisClient, detach: Callable[[], object] | None = None, *, is_view: bool = False
+    ) -> None:
+        self._is_view = is_view
         self._client = client
         self._run = client._run
         self._detach = detach
@@ -232,11 +235,11 @@ class Database:
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
     ) -> Database:
-        """Return a cheap copy with other options. It shares connections and session; closing either closes both."""
+        """Return a view with other options, on the same connections and session. Closing it does nothing."""
         client = self._client.with_options(
             namespace=namespace, timeout=timeout, consistency=consistency, max_lag_ms=max_lag_ms
         )
-        return Database(client, self._detach)
+        return Database(client, is_view=True)
 
     @property
     def session_token(self) -> str:
@@ -248,7 +251,9 @@ class Database:
         self._client.merge_session(token)
 
     def close(self) -> None:
-        """Close the connections. The last user of a directory also stops its node."""
+        """Close the connections, also for all views. The last user of a directory stops its node."""
+        if self._is_view:
+            return
         try:
             self._client.close()
         finally:

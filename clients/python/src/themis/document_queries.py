@@ -8,11 +8,12 @@ from typing import Any, Final, TypeAlias, TypedDict
 
 import msgspec
 
-from themis._generated.models import QueryResult
 from themis._generated.operations import Operation
 from themis.calls import key_header
 from themis.core import OPERATION, Call, Core
 from themis.document_codec import DocumentCodec
+from themis.document_readers import DocumentReader, ResumingReader
+from themis.edges import is_edge
 from themis.entities import IfMatch, versions_of
 from themis.errors import ApiError, ConfigurationError, EncodingError, EntityNotFound
 from themis.field_aliases import stored_request
@@ -34,7 +35,7 @@ from themis.options import IdempotencyKey
 from themis.page import Page
 from themis.pydantic_models import dump_model, is_model, partial_members
 from themis.queries import CursorReader, Sender, read_level
-from themis.range_filters import check_ranges, without_text_values
+from themis.range_filters import check_ranges
 from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 
 __all__ = ["DocumentQueries", "FieldPaths", "Filter", "ServerTooOld", "UpdateOperators"]
@@ -134,10 +135,23 @@ class DocumentQueries:
         found = yield from self._find("find_one", sort, fields, skip, filter=filter)
         return found[0] if found else None
 
+    def find_by_keys(self, keys: Sequence[str], stored_filter: Filter | None) -> Flow[dict[str, dict[str, Any]]]:
+        """Those of the documents that match a filter, by key. They are not decoded yet."""
+        if not keys:
+            return {}
+        untyped, by_key = replace(self, core=self._core_for(self.kind), kind=None), {"_key": {"$in": keys}}
+        rows = yield from untyped._read(
+            "find", None, filter={"$and": [by_key, stored_filter]} if stored_filter else by_key
+        )
+        return {row["_key"]: row for row in rows}
+
     def reader(self, filter: Filter | None, sort: SortOrder | None) -> CursorReader:
         """A cursor over the matching documents, which are not decoded yet."""
         call = self._read_call("find", filter=filter, sort=sort_paths(sort))
-        return _DocumentReader(self._core_for(self.kind), call, self.send)
+        core = self._core_for(self.kind)
+        if self.send is not None or core.options.read.consistency == "snapshot":  # a rerun would read another state
+            return DocumentReader(core, call, self.send)
+        return ResumingReader(core, call, is_sorted=bool(sort))
 
     def count(self, filter: Filter | None) -> Flow[int]:
         """The number of matching documents."""
@@ -161,6 +175,13 @@ class DocumentQueries:
             )[0]
         except EntityNotFound as error:
             raise with_name(error, where) from None
+
+    def creates_edge(self, operators: UpdateOperators) -> bool:
+        """Whether an upsert of a `connect` handle would create an edge."""
+        if not isinstance(self.kind, DocumentCodec):
+            return False
+        changes = self._changes(operators)
+        return is_edge(self.kind.fields.paths({**changes.get("set", {}), **changes.get("set_on_insert", {})}))
 
     def update_where(self, filter: Filter, operators: UpdateOperators) -> Flow[int]:
         """Change the matching documents, and return their number."""
@@ -212,13 +233,11 @@ class DocumentQueries:
         options = self.core.options
         body: dict[str, Any] = {"namespace": self.namespace, "collection": self.collection}
         if not isinstance(self.kind, DocumentCodec):
-            members = stored_request(self.kind, members)
+            members = stored_request(self.kind, members, writes=operation is _WRITE)
         elif self.kind.kind is not None:
             members = self.kind.fields.request(members)
         body |= {name: value for name, value in members.items() if value is not None}
         check_ranges(options.formats, body.get("filter"), body.get("changes", {}) if operation is _WRITE else None)
-        if operation is _WRITE and options.formats.lossless and "filter" in body:
-            body["filter"] = without_text_values(body["filter"])
         where, pull = self._encode_conditions(body, "filter"), self._encode_conditions(body.get("changes", {}), "pull")
         if (
             matching := matching_to_send(options.array_matching, where or (b"{}" if "sort" in body else None), pull)
@@ -248,7 +267,7 @@ class DocumentQueries:
         return self.core if kind is None else self.core.with_raw_numbers()
 
     def _fetch(self, op: str, call: Call, kind: type[Any] | DocumentCodec | None) -> Flow[Page[Any]]:
-        reader = _DocumentReader(self._core_for(kind), call, self.send)
+        reader = DocumentReader(self._core_for(kind), call, self.send)
         try:
             rows = yield from reader.fetch_all()
         except ApiError as error:
@@ -267,20 +286,6 @@ class DocumentQueries:
             if op == "update" and not self.in_transaction:
                 raise EncodingError(f"the update was applied, but {error}") from error
             raise
-
-
-class _DocumentReader(CursorReader):
-    """Reads the rows of a query that the server generates from `call`."""
-
-    def __init__(self, core: Core, call: Call, send: Sender | None) -> None:
-        super().__init__(core, "", {}, send)
-        self._call = call
-        self.next_cursor: str | None = None
-
-    def _first(self, began: float | None) -> Flow[QueryResult]:
-        result = yield from self._fetch(self._call, self._send)
-        self.next_cursor = result.next
-        return result
 
 
 def _fields_of(core: Core, model: Document, *, only_set: bool) -> dict[str, Any]:

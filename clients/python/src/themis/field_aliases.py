@@ -15,7 +15,7 @@ import msgspec
 from themis.errors import ConfigurationError
 from themis.field_codec import UNTYPED, FieldCodec, codec_of
 from themis.pydantic_models import is_model
-from themis.range_filters import RANGE_OPERATORS
+from themis.range_filters import RANGE_OPERATORS, report_unordered
 from themis.standard_types import RealDateTypes
 
 __all__ = ["FieldTranslator", "stored_patch", "stored_request"]
@@ -30,9 +30,9 @@ _PARSED: Final = (RealDateTypes.DATETIME, time, timedelta, Decimal, UUID)
 _ARRAY_DEPTH_MAX: Final = 4
 
 
-def stored_request(kind: Any, members: dict[str, Any]) -> dict[str, Any]:
+def stored_request(kind: Any, members: dict[str, Any], *, writes: bool = False) -> dict[str, Any]:
     """Translate a request of a `ThemisClient` handle."""
-    return members if kind is None else FieldTranslator(kind, is_strict=False).request(members)
+    return members if kind is None else FieldTranslator(kind, is_strict=False, writes=writes).request(members)
 
 
 def stored_patch(kind: Any, changes: Any) -> Any:
@@ -46,11 +46,13 @@ class FieldTranslator:
     Args:
         kind: The type of the documents.
         is_strict: False keeps unknown names, and operands that may already be in their stored form.
+        writes: Without `is_strict`, whether a range over unordered text is an error instead of a warning.
     """
 
-    def __init__(self, kind: Any, *, is_strict: bool) -> None:
+    def __init__(self, kind: Any, *, is_strict: bool, writes: bool = False) -> None:
         self._root = [codec_of(kind)]
         self._is_strict = is_strict
+        self._writes = writes
 
     def request(self, members: dict[str, Any]) -> dict[str, Any]:
         """Translate the filter, sort, projection and update operators of a request."""
@@ -168,9 +170,10 @@ class FieldTranslator:
             # A date sorts as text if it begins with its year and month. No time zone moves this one out of them.
             probe = self._value(codecs, value.replace(2001, 2, 15), at) if isinstance(value, RealDateTypes.DATE) else ""
             if not re.match(r"2001\D?02", probe):
-                raise ConfigurationError(
+                report_unordered(
                     f"the field {at!r} is stored as text such as {stored!r:.80}, which does not sort by value: "
-                    "store a number or an ISO 8601 time, or convert it in AQL"
+                    "store a number or an ISO 8601 time, or convert it in AQL",
+                    is_error=self._is_strict or self._writes,
                 )
         return stored
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, ca
 import msgspec
 
 from themis.core import Core
-from themis.errors import EncodingError
+from themis.errors import EncodingError, ThemisError
 from themis.files.column_types import JSON, metadata_of
 from themis.flow import Flow
 from themis.queries import ROWS_MAX, full_result_reader
@@ -82,7 +82,13 @@ def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Fl
     columns = FrameBuilder(for_pandas=library == "pandas")
     reader, began = full_result_reader(core, text, params), core.clock()
     while True:
-        extra = yield from reader.fetch(began)
+        try:
+            extra = yield from reader.fetch(began)
+        except ThemisError as error:
+            if not reader.restart_after(error):
+                raise
+            columns = FrameBuilder(for_pandas=library == "pandas")
+            continue
         columns.add(list(reader.rows))
         reader.rows.clear()
         if reader.is_exhausted:

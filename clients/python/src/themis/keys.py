@@ -216,7 +216,12 @@ def _collection_of(address: Any) -> str:
 
 
 def find_model(
-    core: Core, namespace: str, collection: str, timeout_s: float | None, began: float | None
+    core: Core,
+    namespace: str,
+    collection: str,
+    timeout_s: float | None,
+    began: float | None,
+    default: Model = _DEFAULT_MODEL,
 ) -> Flow[Model]:
     """Return the model of a collection, or the default model if it does not exist yet."""
     known = core.models.get((namespace, collection))
@@ -228,7 +233,7 @@ def find_model(
     try:
         found = yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began)
     except (CollectionNotFound, NamespaceNotFound):
-        return cast(Model, core.options.model or _DEFAULT_MODEL)
+        return cast(Model, core.options.model or default)
     if len(core.models) >= _MODELS_MAX:
         core.models.clear()
     core.models[namespace, collection] = (found.model, core.clock() + _MODEL_CACHE_TTL_S)

@@ -75,6 +75,7 @@ class _Handle:
         self.model: Model = model
         self.namespace = namespace
         self._finds_model = finds_model
+        self._is_model_assumed = finds_model
         # Validates the names.
         keys_in(model, namespace, name)
 
@@ -85,7 +86,7 @@ class _Handle:
             with suppress(InvalidUrn):
                 urn = as_urn(key)
                 if (urn.namespace, urn.collection) == (self.namespace, self.name):
-                    self.model = cast("Model", urn.model)
+                    self.model, self._is_model_assumed = cast("Model", urn.model), False
         return keys_in(self.model, self.namespace, self.name, may_have_primary_key=True)
 
     def _queries(
@@ -129,10 +130,16 @@ class _Handle:
         row = {"_key": entity.key, **(entity.doc or {})}
         return row if self._type is None else decoder_of(self._type).convert(row, self.name, entity.version)
 
-    def _with_model(self, call: Callable[[CollectionKeys], Flow[_T]], key: object) -> Flow[_T]:
-        """Make a call that needs the model. A wrong model is rejected without effect, so retry with the right one."""
+    def _with_model(self, call: Callable[[CollectionKeys], Flow[_T]], key: object, edges: bool) -> Flow[_T]:
+        """Make a call that needs the model. A wrong model is rejected without effect, so retry with the right one.
+
+        A write of `edges` first tries the model `graph`, which a missing collection then gets.
+        """
+        keys = self._keys(key)
+        if edges and self._is_model_assumed:
+            keys = keys_in("graph", self.namespace, self.name, may_have_primary_key=True)
         try:
-            result = yield from call(self._keys(key))
+            result = yield from call(keys)
             if (mismatch := self._mismatch(result)) is None:
                 return result
         except ModelMismatch as error:
@@ -143,7 +150,7 @@ class _Handle:
         if not expected:  # a HEAD response has no body
             path = {"namespace": self.namespace, "collection": self.name}
             expected = (yield from call_operation(self._core, "getCollection", Collection, None, path=path)).model
-        self.model = cast("Model", expected)
+        self.model, self._is_model_assumed = cast("Model", expected), False
         return (yield from call(self._keys()))
 
     def _mismatch(self, result: object) -> ModelMismatch | None:
@@ -172,8 +179,8 @@ class HandleMethods(_Handle):
         super().__init__(core, name, model, namespace, finds_model, type)
         self._client = client
 
-    def _run(self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None) -> _T:
-        return self._drive(self._with_model(call, key))
+    def _run(self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None, *, edges: bool = False) -> _T:
+        return self._drive(self._with_model(call, key, edges))
 
 
 class AsyncHandleMethods(_Handle):
@@ -193,5 +200,5 @@ class AsyncHandleMethods(_Handle):
         super().__init__(core, name, model, namespace, finds_model, type)
         self._client = client
 
-    async def _run(self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None) -> _T:
-        return await self._drive(self._with_model(call, key))
+    async def _run(self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None, *, edges: bool = False) -> _T:
+        return await self._drive(self._with_model(call, key, edges))

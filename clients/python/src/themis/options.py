@@ -159,6 +159,7 @@ class Options:
     has_default_timeout: bool = False
     has_default_budget: bool = False
     retries_write_queries: bool = False
+    reruns_reads: bool = False
     fill_keys: bool | None = None
     array_matching: ArrayMatching | None = None
 

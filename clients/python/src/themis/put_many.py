@@ -25,6 +25,7 @@ from themis._generated.models import CollectionSchema
 from themis.batch_items import Item, put_item
 from themis.batch_result import BatchFailure, BatchResult, PutManyResult
 from themis.documents import split_key, strip_system_attributes
+from themis.edges import is_edge
 from themis.errors import (
     ConfigurationError,
     EncodingError,
@@ -193,6 +194,10 @@ class BulkLoader:
         self._pending.append(entry)
         self._pending_bytes += len(entry.document)
         return full or (self.flush() if len(self._pending) >= _ITEMS or self._pending_bytes >= _BYTES else None)
+
+    def writes_edges(self, batch: Batch) -> bool:
+        """Whether this batch should create a missing collection as a graph. Only `connect` does so."""
+        return self._formats.lossless and all(is_edge(entry.document) for entry in batch.entries)
 
     def must_wait(self, batch: Batch, in_flight: Collection[Batch]) -> bool:
         """Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile."""

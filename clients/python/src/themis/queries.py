@@ -19,7 +19,7 @@ from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryR
 from themis._generated.operations import Operation
 from themis.calls import call_operation, decode_body, key_header, target_of, timeout_of
 from themis.core import OPERATION, Call, Core, Reply, perform
-from themis.errors import ConfigurationError, QueryError
+from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError, TransportError
 from themis.flow import Flow
 from themis.json_codec import encode_document
 from themis.options import Consistency, ReadOptions
@@ -28,13 +28,23 @@ from themis.range_filters import check_parameters
 from themis.session import HEADER
 from themis.transport.message import Endpoint
 
-__all__ = ["CursorReader", "explain", "full_result_reader", "merge_params", "query", "read_level", "run_script"]
+__all__ = [
+    "CursorReader",
+    "explain",
+    "full_result_reader",
+    "is_cursor_lost",
+    "merge_params",
+    "query",
+    "read_level",
+    "run_script",
+]
 
 # Deliberately conservative: it also matches after a digit (`1INSERT`) and inside comments.
 _WRITES: Final = re.compile(r"(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])", re.IGNORECASE)
 _LOOP: Final = re.compile(r"\bfor\b", re.IGNORECASE)
 ROWS_MAX: Final = 100_000
 """The maximum number of rows per response."""
+_RESTARTS_MAX: Final = 3
 _RUN: Final = OPERATION["queryAql"]
 # The same operation for read-only queries, whose outcome is never unknown.
 _RUN_READ_ONLY: Final = replace(_RUN, idempotent=True)
@@ -50,6 +60,13 @@ Sender: TypeAlias = Callable[[Call], Flow[Reply]]
 def may_write(text: str) -> bool:
     """Whether a query contains a write keyword."""
     return _WRITES.search(text) is not None
+
+
+def is_cursor_lost(error: ThemisError) -> bool:
+    """Whether a call on a cursor failed because the cursor, its node or its snapshot is gone."""
+    if isinstance(error, ApiError):
+        return error.code == "cursor_not_found" or error.status in (502, 503, 504)
+    return isinstance(error, TransportError)
 
 
 def _outlasts_timeout(core: Core, text: str) -> bool:
@@ -111,6 +128,7 @@ class CursorReader:
         self._node: Endpoint | None = None
         self._before = 0
         self._fetched = 0
+        self._restarts = 0
 
     @property
     def is_open(self) -> bool:
@@ -131,11 +149,26 @@ class CursorReader:
         """Fetch all rows within one client timeout."""
         began = self._core.clock()
         while True:
-            extra = yield from self.fetch(began)
+            try:
+                extra = yield from self.fetch(began)
+            except ThemisError as error:
+                if self.restart_after(error):
+                    continue
+                raise
             if self.is_exhausted:
                 return Rows(self.rows, extra)
             if _outlasts_timeout(self._core, self._text):
                 began = self._core.clock()
+
+    def restart_after(self, error: ThemisError) -> bool:
+        """If a fetch has lost the cursor and the query can run again, drop its rows and return True."""
+        may_rerun = self._core.options.reruns_reads and self._send is None and not may_write(self._text)
+        if not (may_rerun and self.is_open and is_cursor_lost(error)) or self._restarts >= _RESTARTS_MAX:
+            return False
+        self._restarts += 1
+        self._cursor, self._fetched = None, 0
+        self.rows.clear()
+        return True
 
     def renew(self) -> Flow[None]:
         """Keep an idle cursor alive by fetching the last batch again."""

@@ -1,17 +1,16 @@
-"""Guards comparisons of values whose stored form lacks their order: bytes, and durations and decimals in strings."""
+"""Guards comparisons of values whose stored form lacks their order: bytes, and durations in strings."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
 from datetime import timedelta
-from decimal import Decimal
 from typing import Any, Final, NamedTuple
 
 from themis.errors import ConfigurationError
 from themis.formats import ValueFormats, warn_caller
 
-__all__ = ["RANGE_OPERATORS", "check_parameters", "check_ranges", "without_text_values"]
+__all__ = ["RANGE_OPERATORS", "check_parameters", "check_ranges", "report_unordered"]
 
 RANGE_OPERATORS: Final = ("$gt", "$gte", "$lt", "$lte")
 _DEPTH_MAX: Final = 64
@@ -20,7 +19,6 @@ _DEPTH_MAX: Final = 64
 class _Bound(NamedTuple):
     path: str
     value: Any
-    is_negated: bool = False
 
 
 def check_ranges(formats: ValueFormats, filter: Any, changes: Mapping[str, Any] | None = None) -> None:
@@ -29,12 +27,12 @@ def check_ranges(formats: ValueFormats, filter: Any, changes: Mapping[str, Any] 
     if changes:
         bounds += _bounds(changes.get("pull"))
         bounds += [_Bound(*each) for name in ("min", "max") for each in dict(changes.get(name, ())).items()]
-    for path, value, _ in bounds:
+    for path, value in bounds:
         if isinstance(value, bytes | bytearray | memoryview):
             problem = f"{path!r} is compared with bytes, whose base64 form has no order: store hex digits instead"
-            _report(problem, is_error=formats.lossless or changes is not None)
+            report_unordered(problem, is_error=formats.lossless or changes is not None)
         elif isinstance(value, timedelta) and not formats.lossless:
-            _report(_about_durations(path), is_error=changes is not None)
+            report_unordered(_about_durations(path), is_error=changes is not None)
 
 
 def check_parameters(
@@ -45,28 +43,22 @@ def check_parameters(
         if isinstance(value, timedelta) and not formats.lossless:
             parameter = f"@{re.escape(name)}"
             if re.search(rf"[<>]=?\s*{parameter}\b|{parameter}\s*[<>]", text):
-                _report(_about_durations(f"@{name}"), is_error=writes(text))
+                report_unordered(_about_durations(f"@{name}"), is_error=writes(text))
 
 
-def without_text_values(filter: Any) -> Any:
-    """Narrow the filter of a write: a negated range would match every duration or decimal that is stored as text."""
-    paths = {path for path, value, negated in _bounds(filter) if negated and isinstance(value, timedelta | Decimal)}
-    return {"$and": [filter, {"$nor": [{path: {"$gte": ""}} for path in sorted(paths)]}]} if paths else filter
-
-
-def _bounds(filter: Any, path: str = "", is_negated: bool = False, depth: int = 0) -> Iterator[_Bound]:
+def _bounds(filter: Any, path: str = "", depth: int = 0) -> Iterator[_Bound]:
     if not hasattr(filter, "keys") or depth > _DEPTH_MAX:
         return
     for name, operand in filter.items():
         if name in RANGE_OPERATORS:
-            yield _Bound(path, operand, is_negated)
+            yield _Bound(path, operand)
         elif name in ("$and", "$or", "$nor") and operand.__class__ in (list, tuple):
             for each in operand:
-                yield from _bounds(each, path, is_negated != (name == "$nor"), depth + 1)
+                yield from _bounds(each, path, depth + 1)
         elif name in ("$not", "$elemMatch"):
-            yield from _bounds(operand, path, is_negated != (name == "$not"), depth + 1)
+            yield from _bounds(operand, path, depth + 1)
         elif name not in ("$eq", "$ne", "$has"):
-            yield from _bounds(operand, f"{path}.{name}" if path else name, is_negated, depth + 1)
+            yield from _bounds(operand, f"{path}.{name}" if path else name, depth + 1)
 
 
 def _about_durations(name: str) -> str:
@@ -76,7 +68,8 @@ def _about_durations(name: str) -> str:
     )
 
 
-def _report(problem: str, *, is_error: bool) -> None:
+def report_unordered(problem: str, *, is_error: bool) -> None:
+    """Raise ConfigurationError for a comparison that would be wrong, or warn of it."""
     if is_error:
         raise ConfigurationError(problem)
     warn_caller(UserWarning(problem))

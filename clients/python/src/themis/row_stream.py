@@ -17,7 +17,7 @@ from typing import Any, Final, Self, TypeAlias
 from themis._generated.models import QueryExtra, QueryStats
 from themis.core import Core
 from themis.document_type import RowT
-from themis.errors import ClientClosed, NotFound, ThemisError
+from themis.errors import ClientClosed, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger
 from themis.queries import CursorReader
@@ -28,7 +28,6 @@ __all__ = ["AsyncRowStream", "RowStream"]
 _IDLE_TTL_S: Final = 60
 """The server's default idle timeout for cursors."""
 _RENEWALS_PER_TTL: Final = 3
-_CURSOR_GONE: Final = (ClientClosed, NotFound)
 
 _Decode: TypeAlias = Callable[[Any], Any] | None
 _Run: TypeAlias = Callable[[Flow[Any]], Any]
@@ -140,7 +139,7 @@ class _KeepAlive:
         self._stopping.set()
 
     def _maintain(self) -> None:
-        with suppress(*_CURSOR_GONE):
+        with suppress(ClientClosed):
             while not self._stopping.wait(self._renew_after_s):
                 with self._lock:
                     if not self._is_fresh:
@@ -152,7 +151,7 @@ class _KeepAlive:
     def _try(self, flow: Flow[None]) -> None:
         try:
             self._run(flow)
-        except _CURSOR_GONE:
+        except ClientClosed:
             raise
         except ThemisError as error:
             _log_keep_alive_failure(error)
@@ -240,7 +239,7 @@ class _AsyncKeepAlive:
             self._loop.call_soon_threadsafe(self._stopping.set)
 
     async def _maintain(self) -> None:
-        with suppress(*_CURSOR_GONE):
+        with suppress(ClientClosed):
             while not await self._wait_for_stop():
                 async with self._lock:
                     if not self._is_fresh:
@@ -257,12 +256,12 @@ class _AsyncKeepAlive:
     async def _try(self, flow: Flow[None]) -> None:
         try:
             await self._run(flow)
-        except _CURSOR_GONE:
+        except ClientClosed:
             raise
         except ThemisError as error:
             _log_keep_alive_failure(error)
 
 
 def _log_keep_alive_failure(error: ThemisError) -> None:
-    # The next fetch, if there is one, raises the error.
+    # The next fetch, if there is one, raises the error or opens another cursor.
     logger.debug("could not renew or close a query cursor: %s", error)

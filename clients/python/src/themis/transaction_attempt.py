@@ -27,6 +27,7 @@ from themis.core import OPERATION, Call, Core, perform
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.documents import encode_for, split_address
+from themis.edges import is_edge
 from themis.entities import IfMatch
 from themis.errors import (
     ApiError,
@@ -107,6 +108,7 @@ class Attempt:
         self._state: Literal["new", "open", "ended"] = "new"
         self._buffer = TransactionBuffer(cascades)
         self._models: dict[CollectionRef, Model] = {}
+        self._with_edges: set[CollectionRef] = set()
         self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
         self._calls_running = 0
         self._commit_error: ThemisError | None = None
@@ -171,6 +173,8 @@ class Attempt:
         """Run `update` as a statement."""
 
         def operation(documents: DocumentQueries) -> Flow[Any]:
+            if upsert and documents.creates_edge(operators):
+                yield from self._expect_edges(collection)
             where = yield from self._address(collection, key)
             return (yield from documents.matching(array_matching).update(where, operators, if_match, upsert))
 
@@ -231,6 +235,8 @@ class Attempt:
         if if_none_match not in (None, "*"):
             raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
         with self._call(writes=True):
+            if self.core.options.formats.lossless and is_edge(data):
+                yield from self._expect_edges(collection)
             where = yield from self._address(collection, key)
             document = self._encode(where, data)
             yield from self._require_version(where, if_match)
@@ -243,6 +249,8 @@ class Attempt:
     def insert(self, collection: CollectionRef, data: Document, *, replaces: bool = False) -> Flow[str]:
         """Buffer the creation of an entity, and return its key. With `replaces`, the key may be taken."""
         with self._call(writes=True):
+            if self.core.options.formats.lossless and is_edge(data):
+                yield from self._expect_edges(collection)
             keys, formats = (yield from self._keys(collection)), self.core.options.formats
             where, rest = split_address(data, keys, formats)
             document = encode_document(rest, formats=formats)
@@ -432,6 +440,16 @@ class Attempt:
             found = yield from find_model(self.core, collection.namespace, collection.name, None, None)
             model = self._models.setdefault(collection, found)
         return keys_in(model, collection.namespace, collection.name, may_have_primary_key=True)
+
+    def _expect_edges(self, collection: CollectionRef) -> Flow[None]:
+        """Let the commit create a missing collection as a graph, even if the attempt has already read from it."""
+        if collection.model is None and collection not in self._with_edges:
+            _, namespace, name = collection
+            model = yield from find_model(self.core, namespace, name, None, None, "graph")
+            is_other = self._models.setdefault(collection, model) != model
+            if is_other and self._buffer.change_model(namespace, name, model):
+                self._models[collection] = model
+            self._with_edges.add(collection)
 
     def _primary_key(self, collection: CollectionRef, document: bytes) -> Flow[str | None]:
         if collection not in self._schemas:

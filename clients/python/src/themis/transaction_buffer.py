@@ -11,7 +11,7 @@ from themis._generated.models import TransactionRetry
 from themis.errors import ApiError, api_error
 from themis.keys import Address
 from themis.merge_patch import apply_patch, compose_patches
-from themis.urn import Urn
+from themis.urn import Urn, UrnPrefix
 
 __all__ = [
     "BYTES_MAX",
@@ -150,6 +150,21 @@ class TransactionBuffer:
         if urn in self._writes:
             self._bytes -= len(self._writes[urn].body)
             self._writes[urn] = _Write("delete")
+
+    def change_model(self, namespace: str, collection: str, model: str) -> bool:
+        """Give a missing collection another model. Returns False if a document was already written to it."""
+
+        def moved(urn: Urn) -> Urn:
+            is_inside = (urn.namespace, urn.collection) == (namespace, collection)
+            return Urn.parse(UrnPrefix(model, namespace, collection).text + urn.uuid) if is_inside else urn
+
+        if any(write.body and moved(urn) != urn for urn, write in (*self._steps, *self._writes.items())):
+            return False
+        self._reads = {moved(urn): read for urn, read in self._reads.items()}
+        self._writes = {moved(urn): write for urn, write in self._writes.items()}
+        self._names = {moved(urn): name for urn, name in self._names.items()}
+        self._steps, self._cached = [(moved(urn), step) for urn, step in self._steps], None
+        return True
 
     def document(self, where: Address) -> bytes | None:
         """A known entity as the transaction sees it. Raises EntityNotFound if it was patched but does not exist."""

@@ -15,11 +15,13 @@ from dataclasses import replace
 from typing import Any, Generic, Unpack, overload
 
 from themis import batch, entities, patches
-from themis._generated.models import GraphPath, Index, SeriesFound, TimeUnit, VectorMatch
+from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.arrays import Array
 from themis.call_options import (
     UNCONDITIONAL,
     Condition,
+    DocumentMatch,
+    DocumentPath,
     FeedSettings,
     IndexSettings,
     PathSettings,
@@ -38,6 +40,7 @@ from themis.collection import async_items_of
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.document_type import DocumentT
+from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.filters import Projection, SortOrder
 from themis.formats import LOSSLESS
@@ -57,7 +60,8 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     """The documents of one collection, from `db.collection("orders", Order)`. It need not be closed.
 
     Reads return dicts with `_key` and `_rev`, or the handle's type, and find nothing in a missing collection. The first
-    write creates it. With `if_match=doc["_rev"]`, a write raises PreconditionFailed if the document has changed.
+    write creates it, as a graph collection if it writes edges. With `if_match=doc["_rev"]`, a write raises
+    PreconditionFailed if the document has changed.
     """
 
     def __init__(self, client: AsyncThemisClient, name: str, kind: type[Any] | None) -> None:
@@ -94,7 +98,8 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
         data = self._codec.encode(document)
         result = await self._run_by_key(
-            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True)
+            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True),
+            edges=is_edge(data),
         )
         return receipt_of(result)
 
@@ -112,6 +117,7 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         result = await self._run_by_key(
             lambda keys: entities.put(self._core, keys.reference(key), data, revision, None, idempotency_key, timeout),
             key,
+            edges=is_edge(data),
         )
         return receipt_of(result)
 
@@ -165,7 +171,9 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         """
         documents, revision = self._queries(idempotency_key, timeout=timeout), revision_of(if_match)
         updated: DocumentT = await self._run_by_key(
-            lambda keys: documents.update(keys.reference(key), operators, revision, upsert), key
+            lambda keys: documents.update(keys.reference(key), operators, revision, upsert),
+            key,
+            edges=upsert and documents.creates_edge(operators),
         )
         return updated
 
@@ -283,7 +291,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     def iterate(
         self, filter: Filter | None = None, *, sort: SortOrder | None = None, **options: Unpack[ReadSettings]
     ) -> AsyncRowStream[DocumentT]:
-        """Iterate over any number of matching documents, which are fetched as they are taken."""
+        """Iterate over any number of matching documents, which are fetched as they are taken.
+
+        If a node fails within the first million, the iteration resumes on another, and repeats no document.
+        """
         return AsyncRowStream(self._core, self._run, self._queries(**options).reader(filter, sort), self._codec.decode)
 
     async def update_where(
@@ -308,9 +319,14 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         return AsyncChangeFeed(ChangeReader(self._core, self.name, codec=self._codec, **options), self._run)
 
     async def create_index(self, fields: str | Sequence[str], **options: Unpack[IndexSettings]) -> Index:
-        """Create an index unless it exists, and wait until queries can use it. Creates a missing collection."""
+        """Create an index unless it exists, and wait until queries can use it. Creates a missing collection.
+
+        An index serves both directions, so `-at`, as in a sort, means `at`.
+        """
         names = [
-            field if has_expressions(options.get("expressions"), [field]) else self._codec.fields.paths(field)
+            field
+            if has_expressions(options.get("expressions"), [field])
+            else self._codec.fields.paths(field.removeprefix("-"))
             for field in ([fields] if isinstance(fields, str) else fields)
         ]
         settings = self._with_stored_names(options, "stored")
@@ -325,28 +341,35 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         top_k: int = 10,
         filter: Filter | None = None,
         **options: Unpack[VectorSettings],
-    ) -> list[VectorMatch]:
-        """Return the matching documents nearest to a vector. Each `doc` is a dict, since it lacks the vector."""
+    ) -> list[DocumentMatch[DocumentT]]:
+        """Return the matching documents nearest to a vector."""
         settings = self._with_stored_names(options, "attribute", "text_attribute", "text_attributes")
         matches: list[VectorMatch] = []
         with suppress(CollectionNotFound, NamespaceNotFound):
             matches = await self._handle.vector_search(embedding, top_k, self._codec.fields.filter(filter), **settings)
-        for match in matches:
-            match.doc.pop("_id", None)
-        return matches
+        scores = {match.key or match.uuid: match.score for match in matches}
+        # The search leaves out the vectors. A document may have stopped matching since then.
+        documents = self._queries(timeout=options.get("timeout"), consistency="strong")
+        found = await self._run(documents.find_by_keys(list(scores), self._codec.fields.filter(filter)))
+        return [
+            DocumentMatch(key, score, self._codec.decode(found[key])) for key, score in scores.items() if key in found
+        ]
 
     async def graph_traverse(
         self, start: str, max_depth: int | None = None, **options: Unpack[TraversalSettings]
     ) -> list[str]:
-        """Follow this collection's edges from a vertex such as `airports/JFK`. Returns the vertices, nearest first."""
+        """Follow this collection's edges from a vertex such as `airports/JFK`. Returns vertex IDs, nearest first."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return await self._handle.graph_traverse(start, max_depth, **options)
+            return await self._handle.graph_traverse(start, max_depth, ids=True, **options)
         return []
 
-    async def graph_paths(self, start: str, target: str, **options: Unpack[PathSettings]) -> list[GraphPath]:
+    async def graph_paths(self, start: str, target: str, **options: Unpack[PathSettings]) -> list[DocumentPath]:
         """Return the shortest path between two vertices along this collection's edges, or the `k` shortest."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return await self._handle.graph_paths(start, target, **self._with_stored_names(options, "weight"))
+            paths = await self._handle.graph_paths(start, target, **self._with_stored_names(options, "weight"))
+            return [
+                DocumentPath(path.node_ids or path.nodes, path.edge_ids or path.edges, path.weight) for path in paths
+            ]
         return []
 
     async def append_points(
