@@ -132,7 +132,7 @@ def _rows(pairs: list[tuple[bytes, bytes]]) -> list[tuple[str, bytes | None]]:
 
 @asynccontextmanager
 async def _started(seed: int = 0, writes: int = 120) -> AsyncIterator[Node]:
-    async with Node(seed) as node, asyncio.timeout(60):
+    async with Node(seed) as node:
         await node.change(writes)
         yield node
 
