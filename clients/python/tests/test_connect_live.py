@@ -151,6 +151,7 @@ def test_edges_vectors_and_points(db: Database) -> None:
 def test_edges_create_a_graph_collection(db: Database, in_transaction: bool) -> None:
     edge, road = {"_from": "stops/a", "_to": "stops/b"}, Road(_from="stops/a", _to="stops/b")
     db.collection("document_existing").put("a", {})
+    db.collection("graph_indexed", Road).create_index("end")
 
     def write(within: Any) -> None:
         within.collection("graph_insert").insert(edge)
@@ -167,7 +168,7 @@ def test_edges_create_a_graph_collection(db: Database, in_transaction: bool) -> 
 
     db.transaction(write) if in_transaction else write(db)
     models = {each.name: each.model for each in db.admin.list_collections()}
-    assert (len(models), models) == (8, {name: name.partition("_")[0] for name in models})
+    assert (len(models), models) == (9, {name: name.partition("_")[0] for name in models})
 
 
 def test_a_view_is_closed_only_with_its_database(db: Database) -> None:

@@ -1,12 +1,14 @@
 """Reads through `connect` whose cursor is lost with its node."""
 
 from typing import Any
+from unittest import mock
 
 import pytest
 
 import themis
 from clients.python.tests.scripted_queries import query_response
 from themis import document_readers
+from themis.router import Router
 from themis.testing import FakeTransport, problem_response
 from themis.transport.message import FailureKind, Request, Response, TransportFailure
 
@@ -82,3 +84,20 @@ def test_a_lost_cursor_counts_as_closed() -> None:
         with db.collection("c").iterate() as rows:
             next(rows)
         assert list(rows) == []
+
+
+def test_a_silent_node_is_left_only_by_a_read_that_can_run_again() -> None:
+    def answer(request: Request) -> Response:
+        if request.target.startswith("/query/cursor/"):
+            raise TransportFailure(FailureKind.TIMEOUT, "the node stopped responding", sent=True)
+        return query_response([{"_key": "a"}], cursor=cursors.pop())
+
+    cursors, transport = ["node-1-7f-2", None, "node-1-7f-2"], FakeTransport(answer)
+    with (
+        themis.connect("http://fake", transport=transport, retry=NO_RETRIES) as db,
+        mock.patch.object(Router, "is_cluster", True),
+    ):
+        assert keys(db.collection("c").iterate()) == "a"
+        with pytest.raises(themis.TimeoutError):
+            list(db.stream("FOR d IN c RETURN d"))
+    assert [request.silence_s for request in transport.requests[:5]] == [None, 10, None, None, None]

@@ -94,6 +94,7 @@ class Call(msgspec.Struct, frozen=True):
         once: Never resend once it may have arrived, even if the error is marked retryable.
         is_long_running: Each attempt gets the whole remaining time, and a timeout does not mark the node as failed.
         outlasts_timeout: The timeout ends retries, but not the wait for a node that is alive.
+        fails_if_silent: A silent node of a cluster ends it with a TransportError, so that its query can run again.
         anonymous: It goes without the client's token, and without the topology, which needs that.
         namespace: The namespace that it addresses, if any. If that is colocated, its hash replaces `key_hash`.
         any_replica: Route it like a replica read, whatever `read` is: a query has its consistency in the body.
@@ -118,6 +119,7 @@ class Call(msgspec.Struct, frozen=True):
     once: bool = False
     is_long_running: bool = False
     outlasts_timeout: bool = False
+    fails_if_silent: bool = False
     anonymous: bool = False
     namespace: str = ""
     any_replica: bool = False
@@ -404,7 +406,9 @@ def _may_resend_query(core: Core, call: Call) -> bool:
 def _silence_s(core: Core, call: Call, state: CallState) -> float | None:
     """Return how long a long-running call waits for a silent node before it fails over; None if it stays."""
     silence_s = max(core.options.retry.attempt_timeout_s, _SILENCE_S_MIN)
-    may_fail_over = call.repeatable and core.router.is_cluster and state.limiter.has_unlimited_failover
+    may_fail_over = core.router.is_cluster and (
+        call.fails_if_silent or (call.repeatable and state.limiter.has_unlimited_failover)
+    )
     return silence_s if may_fail_over and silence_s < call.timeout_s else None
 
 
@@ -468,6 +472,12 @@ def _classify_failure(
         state.outcome_unknown = True
     # A connect timeout normally means unreachable; if the call's deadline expired first, it is a call timeout.
     late = failure.kind is FailureKind.CONNECT and core.clock() >= state.deadline
+    if call.fails_if_silent and failure.kind is FailureKind.TIMEOUT and failure.sent and not is_still_running:
+        message = f"{endpoint.url}: {failure}"
+        lost = TransportError(
+            message, kind="lost", endpoint=endpoint.url, attempts=state.attempts, request_id=state.request_id
+        )
+        return lost, False  # another node would only forward the call there
     if failure.kind is FailureKind.TIMEOUT or late:
         return _timeout_error(call, state, f"{endpoint.url}: {failure}"), call.repeatable or not failure.sent
     error = TransportError(

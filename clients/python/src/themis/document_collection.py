@@ -327,7 +327,10 @@ class DocumentCollection(Generic[DocumentT]):
         settings = self._with_stored_names(options, "stored")
         with suppress(CollectionNotFound, NamespaceNotFound):
             return self._handle.create_index(names, wait=True, **settings)
-        self._run(ensure_collection(self._core, self.name, options.get("timeout")))
+        has_edges = "_from" in names or "_to" in names
+        self._run(
+            ensure_collection(self._core, self.name, "graph" if has_edges else "document", options.get("timeout"))
+        )
         return self._handle.create_index(names, wait=True, **settings)
 
     def vector_search(

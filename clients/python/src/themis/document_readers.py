@@ -42,6 +42,7 @@ class ResumingReader(DocumentReader):
 
     def __init__(self, core: Core, call: Call, *, is_sorted: bool) -> None:
         super().__init__(core, call, None)
+        self.allow_restarts()
         self._is_sorted = is_sorted
         self._count = 0
         self._packed_keys: list[bytes] = []
@@ -56,7 +57,7 @@ class ResumingReader(DocumentReader):
         try:
             extra = yield from super().fetch(began)
         except ThemisError as error:
-            if self._count > _KEYS_MAX or not self.restart_after(error):
+            if not self.restart_after(error):
                 raise
             while self._packed_keys:
                 self._skipped_keys.update(msgspec.json.decode(self._packed_keys.pop()))
@@ -71,6 +72,7 @@ class ResumingReader(DocumentReader):
             self._packed_keys.append(msgspec.json.encode([row["_key"] for row in rows]))
             if self._count > _KEYS_MAX:
                 self._packed_keys.clear()
+                self._may_restart = False
         self.rows.extend(rows)
         return extra
 

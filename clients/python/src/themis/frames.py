@@ -81,6 +81,7 @@ def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Fl
     load(library)  # fail before running the query, which may write
     columns = FrameBuilder(for_pandas=library == "pandas")
     reader, began = full_result_reader(core, text, params), core.clock()
+    reader.allow_restarts()
     while True:
         try:
             extra = yield from reader.fetch(began)

@@ -9,7 +9,15 @@ from typing import Final, cast
 
 import msgspec
 
-from themis._generated.models import Collection, CollectionCreate, Index, Namespace, NamespaceCreate, PlacementStatus
+from themis._generated.models import (
+    Collection,
+    CollectionCreate,
+    Index,
+    Model,
+    Namespace,
+    NamespaceCreate,
+    PlacementStatus,
+)
 from themis.arguments import namespace_of
 from themis.calls import call_operation, timeout_of
 from themis.core import Core
@@ -43,9 +51,9 @@ def or_existing(
     return (yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began))
 
 
-def ensure_collection(core: Core, name: str, timeout_s: float | None) -> Flow[None]:
-    """Create a collection of documents and its namespace, unless they exist."""
-    path, body = {"namespace": core.options.namespace}, CollectionCreate(name=name, model="document")
+def ensure_collection(core: Core, name: str, model: Model, timeout_s: float | None) -> Flow[None]:
+    """Create a collection and its namespace, unless they exist."""
+    path, body = {"namespace": core.options.namespace}, CollectionCreate(name=name, model=model)
     with suppress(AlreadyExists, ModelMismatch):
         try:
             yield from call_operation(core, "createCollection", Collection, timeout_s, path=path, body=body, key=None)

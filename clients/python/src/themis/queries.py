@@ -129,6 +129,7 @@ class CursorReader:
         self._before = 0
         self._fetched = 0
         self._restarts = 0
+        self._may_restart = False
 
     @property
     def is_open(self) -> bool:
@@ -147,6 +148,7 @@ class CursorReader:
 
     def fetch_all(self) -> Flow[Rows]:
         """Fetch all rows within one client timeout."""
+        self.allow_restarts()
         began = self._core.clock()
         while True:
             try:
@@ -160,10 +162,13 @@ class CursorReader:
             if _outlasts_timeout(self._core, self._text):
                 began = self._core.clock()
 
+    def allow_restarts(self) -> None:
+        """Declare that the caller passes the errors of `fetch` to `restart_after`."""
+        self._may_restart = self._core.options.reruns_reads and self._send is None and not may_write(self._text)
+
     def restart_after(self, error: ThemisError) -> bool:
         """If a fetch has lost the cursor and the query can run again, drop its rows and return True."""
-        may_rerun = self._core.options.reruns_reads and self._send is None and not may_write(self._text)
-        if not (may_rerun and self.is_open and is_cursor_lost(error)) or self._restarts >= _RESTARTS_MAX:
+        if not (self._may_restart and self.is_open and is_cursor_lost(error)) or self._restarts >= _RESTARTS_MAX:
             return False
         self._restarts += 1
         self._cursor, self._fetched = None, 0
@@ -206,6 +211,7 @@ class CursorReader:
             body,
             began=began,
             is_long_running=True,
+            fails_if_silent=self._may_restart,
             # Any other node would have to forward it to the one that runs the query.
             first=self._node,
             any_replica=True,

@@ -332,7 +332,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         settings = self._with_stored_names(options, "stored")
         with suppress(CollectionNotFound, NamespaceNotFound):
             return await self._handle.create_index(names, wait=True, **settings)
-        await self._run(ensure_collection(self._core, self.name, options.get("timeout")))
+        has_edges = "_from" in names or "_to" in names
+        await self._run(
+            ensure_collection(self._core, self.name, "graph" if has_edges else "document", options.get("timeout"))
+        )
         return await self._handle.create_index(names, wait=True, **settings)
 
     async def vector_search(
