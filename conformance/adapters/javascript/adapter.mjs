@@ -41,6 +41,7 @@ const FEATURES = [
   "jobs",
   "scripts",
   "concurrency",
+  "draining_close",
   "upgrade_hints",
   "many_shards",
   "change_images",

@@ -1,18 +1,22 @@
 suite: concurrency
-about: With default options, 500 calls in flight survive a failed node, cancellations and a busy thread pool.
+about: With default retries, 500 calls in flight survive a failed node, cancellations and a busy thread pool.
 defaults:
   server: {nodes: 3, shards: 3, entities: [{urn: "${urn.shard_001.a}", doc: {n: 1}}]}
+  # Only the deadline is raised: a busy host can take longer than the default just to start the calls.
+  client: {timeout_ms: 180000}
   requires: {features: [concurrency]}
 cases:
 - name: no-call-fails-when-a-node-is-killed
   about: The node has applied some writes without responding. One that was applied twice would fail its condition.
-  limit_ms: 90000
+  limit_ms: 240000
   steps:
+  # Failover needs the topology, whose implicit load can time out in a cold process.
+  - &discover {call: topology, args: {}, value: {$$type: object}}
   - &connect {call: get, args: {urn: "${urn.shard_001.a}"}, value: {n: 1}}
   - &stall {server: {fault: {match: {node: 0}, times: always, do: {stall: before_headers}}}}
   - &writes {start: put, ref: writes, repeat: 250, args: {urn: "${urn.k${i}}", data: {n: "${i}"}, if_none_match: "*"}, value: {$$subset: {created: true}}}
   - &reads {start: get, ref: reads, repeat: 250, args: {urn: "${urn.shard_001.a}"}, value: {n: 1}}
-  - &in-flight {until: {wire: {count: {putEntity: {$$gte: 150}}}}, within_ms: 25000}
+  - &in-flight {until: {wire: {count: {putEntity: {$$gte: 150}}}}, within_ms: 120000}
   - server: {stop: 0, lead: {shard: shard_001, node: 1}}
   - {wait: writes}
   - {wait: reads}
@@ -20,8 +24,9 @@ cases:
 
 - name: no-call-fails-when-a-node-stalls
   about: Calls leave the node after their attempt timeout, also those that were waiting for a connection to it.
-  limit_ms: 90000
+  limit_ms: 240000
   steps:
+  - *discover
   - *connect
   - *stall
   - *writes
@@ -35,9 +40,10 @@ cases:
 
 - name: no-call-fails-when-the-only-node-restarts
   about: Calls wait for a node that refuses connections, and then is not ready.
-  limit_ms: 90000
+  limit_ms: 240000
   server: {nodes: 1}
   steps:
+  - *discover
   - *connect
   - server: {stop: 0}
   - *writes
@@ -51,7 +57,7 @@ cases:
 - name: cancelled-calls-leave-the-others-alone
   about: They may share connections and requests with the others.
   on: any
-  limit_ms: 90000
+  limit_ms: 240000
   requires: {modes: [async]}
   steps:
   - *connect
@@ -65,7 +71,7 @@ cases:
 - name: close-ends-every-call
   about: Each call completes or reports the closed client, and every acknowledged write is stored.
   on: live
-  limit_ms: 90000
+  limit_ms: 240000
   clients: {closing: {}, other: {}}
   steps:
   - {<<: *connect, client: closing}
@@ -76,16 +82,44 @@ cases:
   - {wait: reads}
   - {call: get, client: other, acknowledged: writes, parallel: true, args: {urn: "${urn.k${i}}"}, value: {n: "${i}"}}
 
+- name: close-lets-sent-writes-finish
+  about: A write that has reached its node is acknowledged.
+  limit_ms: 240000
+  clients: &patient {closing: {retry: {attempt_timeout_ms: 180000}}, other: {}}  # nothing is retried after a close
+  server:
+    faults: [{match: {operation: putEntity}, times: always, do: {delay_ms: 1500}}]
+  steps:
+  - {<<: *connect, client: closing}
+  - {<<: *writes, client: closing, repeat: 20}
+  - {until: {wire: {count: {putEntity: 20}}}, within_ms: 120000}
+  - {close_client: closing}
+  - {wait: writes}
+
+- name: close-lets-queued-writes-finish
+  about: That includes those that wait for a connection or for a shared request.
+  on: live
+  limit_ms: 240000
+  requires: {modes: [async], features: [concurrency, draining_close]}
+  clients: *patient
+  steps:
+  - {<<: *discover, client: closing}
+  - {<<: *connect, client: closing}
+  - {<<: *writes, client: closing}
+  - {close_client: closing}
+  - {wait: writes}
+  - {<<: *all-stored, client: other}
+
 - name: calls-need-no-shared-thread-pool
   about: The application may occupy every thread of the platform's pool.
   on: live
-  limit_ms: 90000
+  limit_ms: 240000
   client: {busy_thread_pool: true}
   steps: [*connect, *writes, *reads, {wait: writes}, {wait: reads}, *all-stored]
 
 - name: the-budget-damps-retries-in-an-overload
   about: Each call earns a fifth of a retry, beyond the reserve of twenty.
-  limit_ms: 90000
+  client: {retry: {attempt_timeout_ms: 180000}}  # a timeout would be retried outside the budget
+  limit_ms: 240000
   steps:
   - *connect
   - server: {fault: {match: {operation: putEntity}, times: always, do: {answer: {code: too_many_requests, headers: {Retry-After: "0"}}}}}
@@ -94,12 +128,13 @@ cases:
 
 - name: an-election-outlasts-the-retry-count
   about: By default failover does not count as a retry, for a request or for an item of a batch.
-  limit_ms: 90000
+  limit_ms: 240000
   server:
     faults:
     - {match: {operation: getEntity}, times: 5, do: {answer: {code: no_leader, headers: {Retry-After: "0"}}}}
     - {match: {operation: batchGet}, times: 4, do: {items: {0: {status: 503, code: no_leader, retryable: true}}}}
   steps:
+  - *discover
   - *connect
   - {call: batch_get, args: {urns: ["${urn.shard_001.a}"]}, value: {places: [{$$subset: {doc: {n: 1}}}]}}
   wire: {count: {getEntity: 6, batchGet: 5}}

@@ -54,6 +54,7 @@ FEATURES: Final = (
     "scripts",
     "many_shards",
     "concurrency",
+    "draining_close",
     "upgrade_hints",
     "change_images",
 )

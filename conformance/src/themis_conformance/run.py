@@ -164,24 +164,25 @@ async def run_sdk(
 ) -> list[str]:
     """Run all jobs of an adapter and return messages about abnormal exits.
 
-    Cases that inject faults into a real cluster run last, one at a time.
+    Cases that start hundreds of calls, or inject faults into a real cluster, run last, one at a time.
     """
     queue: deque[Job] = deque()
-    alone: deque[Job] = deque()
+    heavy: deque[Job] = deque()
+    disruptive: deque[Job] = deque()
     for job in run.jobs:
         if job.skipped:
             report(_result(run, job, _JobResult(Status.SKIPPED, (job.skipped,)), 0.0))
         else:
-            (alone if job.is_disruptive else queue).append(job)
+            (disruptive if job.is_disruptive else heavy if job.is_heavy else queue).append(job)
     certificates = Certificates()
     pool = [_Worker(run, queue, certificates, live) for _ in range(max(1, min(workers, len(queue))))]
     try:
         async with asyncio.TaskGroup() as group:
             for worker in pool:
                 group.create_task(worker.work(report))
-        last = _Worker(run, alone, certificates, fault_cluster)
-        pool.append(last)
-        await last.work(report)
+        for alone in (_Worker(run, heavy, certificates, live), _Worker(run, disruptive, certificates, fault_cluster)):
+            pool.append(alone)
+            await alone.work(report)
     finally:
         certificates.close()
     return [f"{run.name}: an adapter exited abnormally: {reason}" for worker in pool for reason in worker.exit_errors]

@@ -28,6 +28,13 @@ class Job:
         return isinstance(self.case, ScenarioCase) and self.case.on == "cluster"
 
     @property
+    def is_heavy(self) -> bool:
+        """Whether the job starts so many calls that they could time out if it shared the CPU with others."""
+        return isinstance(self.case, ScenarioCase) and any(
+            step.kind == "start" and isinstance(step.repeat, int) and step.repeat > 100 for step in self.case.steps
+        )
+
+    @property
     def case_id(self) -> str:
         """The case name, with the suffix @live for a scenario on a real server."""
         return f"{self.case.case_id}@live" if self.live and isinstance(self.case, ScenarioCase) else self.case.case_id

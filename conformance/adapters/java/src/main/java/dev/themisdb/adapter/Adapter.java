@@ -63,6 +63,7 @@ public final class Adapter {
     "scripts",
     "many_shards",
     "concurrency",
+    "draining_close",
     "upgrade_hints",
     "change_images",
     "search",
