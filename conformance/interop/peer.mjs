@@ -1,7 +1,8 @@
-// Writes and reads native values with themis-js, for test_values.py, which describes the protocol.
+// Writes and reads native values with themis-js; conftest.py describes the protocol.
 
 import { createInterface } from "node:readline";
-import { ThemisClient } from "../../clients/javascript/dist/esm/index.js";
+import { connect, ThemisClient } from "../../clients/javascript/dist/esm/index.js";
+import { executeOnType } from "./type_matrix.mjs";
 
 /** Has the interface by which the SDK recognizes decimal.js and its like, and keeps trailing zeros. */
 class Decimal {
@@ -75,11 +76,14 @@ async function execute({ op, key, sample, query }) {
   }
 }
 
+const database = connect(process.argv[2]);
 for await (const line of createInterface({ input: process.stdin })) {
-  const reply = await execute(JSON.parse(line)).then(
-    (sample) => ({ sample }),
+  const request = JSON.parse(line);
+  const reply = await ("kind" in request ? executeOnType(database, request) : execute(request)).then(
+    (result) => ({ result }),
     (error) => ({ error: String(error) }),
   );
   console.log(JSON.stringify(reply));
 }
 await db.close();
+await database.close();

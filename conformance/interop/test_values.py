@@ -1,20 +1,16 @@
 """Each SDK writes its native values, and all three read them back, also after a query has copied them.
 
-JavaScript (`peer.mjs`) and Java (`ValuePeer`, built with the adapter) run as processes that answer each line of JSON
-with one line. A sample travels as a `Description`, whose strings do not depend on the encodings under test.
+These tests use `ThemisClient`. A sample travels as a `Description`, whose strings do not depend on the
+encodings under test.
 """
 
 from __future__ import annotations
 
-import json
-import subprocess
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta, timezone
 from decimal import Decimal
 from functools import partial
-from pathlib import Path
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -23,7 +19,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from themis import ThemisClient
-from tools import bootstrap, matrices, scratch_node, tree
+from tools import matrices
 
 Description = dict[str, Any]
 Peer = Callable[[str, str, Description | None], Description | None]
@@ -34,7 +30,6 @@ _ZONE = timezone(timedelta(hours=5, minutes=45))
 _MILLISECOND = timedelta(milliseconds=1)
 _INSERT = "INSERT MERGE(@sample, {_key: @key}) INTO samples"
 _COPY = "INSERT MERGE(DOCUMENT(samples, @key), {_key: @copy}) INTO samples"
-_ADAPTER_JAR = tree.CONFORMANCE / "adapters" / "java" / "target" / "adapter.jar"
 
 
 @dataclass
@@ -89,28 +84,9 @@ def _python(db: ThemisClient, op: str, key: str, described: Description | None) 
     return None
 
 
-@contextmanager
-def _process(*command: str | Path) -> Iterator[Peer]:
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-
-        def execute(op: str, key: str, described: Description | None) -> Description | None:
-            assert process.stdout is not None
-            request = {"op": op, "key": key, "sample": described, "query": _INSERT}
-            print(json.dumps(request), file=process.stdin, flush=True)
-            reply = json.loads(process.stdout.readline() or '{"error": "the process has ended"}')
-            assert "error" not in reply, f"{command[0]}, {op}: {reply['error']}"
-            return None if reply["sample"] is None else _describe(_build(reply["sample"]))
-
-        try:
-            yield execute
-        finally:
-            process.kill()
-
-
-@pytest.fixture(scope="module")
-def url() -> Iterator[str]:
-    with scratch_node.running("interop") as address:
-        yield address
+def _remote(process: Callable[..., Any], op: str, key: str, described: Description | None) -> Description | None:
+    found = process(op, key=key, sample=described, query=_INSERT)
+    return None if found is None else _describe(_build(found))
 
 
 @pytest.fixture(scope="module")
@@ -121,12 +97,8 @@ def db(url: str) -> Iterator[ThemisClient]:
 
 
 @pytest.fixture(scope="module")
-def peers(url: str, db: ThemisClient) -> Iterator[dict[str, Peer]]:
-    with (
-        _process("node", Path(__file__).with_name("peer.mjs"), url) as javascript,
-        _process("java", *bootstrap.BRIEF_JVM, "-cp", _ADAPTER_JAR, "dev.themisdb.adapter.ValuePeer", url) as java,
-    ):
-        yield {"python": partial(_python, db), "javascript": javascript, "java": java}
+def peers(processes: dict[str, Callable[..., Any]], db: ThemisClient) -> dict[str, Peer]:
+    return {"python": partial(_python, db), **{name: partial(_remote, process) for name, process in processes.items()}}
 
 
 _AWKWARD_TEXTS = [

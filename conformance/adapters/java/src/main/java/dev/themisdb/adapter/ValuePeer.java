@@ -2,8 +2,11 @@ package dev.themisdb.adapter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.themisdb.client.Database;
 import dev.themisdb.client.DatetimeFormat;
+import dev.themisdb.client.Themis;
 import dev.themisdb.client.ThemisClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Writes and reads native values for {@code conformance/interop/test_values.py}. */
+/** Writes and reads native values for {@code conformance/interop}. */
 public final class ValuePeer {
   private static final HexFormat HEX = HexFormat.of();
 
@@ -75,15 +78,21 @@ public final class ValuePeer {
     ObjectMapper json = new ObjectMapper();
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     try (ThemisClient db =
-        ThemisClient.builder()
-            .endpoints(arguments[0])
-            .datetimes(DatetimeFormat.MILLISECONDS)
-            .build()) {
+            ThemisClient.builder()
+                .endpoints(arguments[0])
+                .datetimes(DatetimeFormat.MILLISECONDS)
+                .build();
+        Database database = Themis.connect(arguments[0])) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        Request request = json.readValue(line, Request.class);
+        JsonNode request = json.readTree(line);
         Map<String, Object> reply;
         try {
-          reply = Collections.singletonMap("sample", execute(db, request));
+          Object result =
+              request.has("kind")
+                  ? new TypeMatrix(database, json.treeToValue(request, TypeMatrix.Request.class))
+                      .execute()
+                  : execute(db, json.treeToValue(request, Request.class));
+          reply = Collections.singletonMap("result", result);
         } catch (RuntimeException error) {
           reply = Map.of("error", error.toString());
         }
