@@ -84,10 +84,14 @@ final class LivenessWatch {
           new TransportFailure(TransportFailure.Kind.TIMEOUT, "the node stopped responding", true));
       return;
     }
-    scheduleCheck();
-    var unused =
-        send.probes()
-            .probe(transport, send.request().endpoint(), intervalNanos)
-            .thenRun(() -> silentIntervals.set(0));
+    try {
+      var unused =
+          send.probes()
+              .probe(transport, send.request().endpoint(), intervalNanos)
+              .thenRun(() -> silentIntervals.set(0));
+    } finally {
+      // Only now, so that a slow client does not count its own delay as the node's silence.
+      scheduleCheck();
+    }
   }
 }
