@@ -6,7 +6,6 @@ package dev.themisdb.client;
  * @param <T> the document type
  * @param key the document's key
  * @param score its score by the metric of the search
- * @param document the document, without the vector that was searched, so change it with {@code
- *     update} and not {@code put}
+ * @param doc the whole document, as {@code get} returns it
  */
-public record DocumentMatch<T>(String key, double score, T document) {}
+public record DocumentMatch<T>(String key, double score, T doc) {}

@@ -179,7 +179,7 @@ public final class Themis {
   }
 
   private static Database database(ThemisClient client, Runnable release) {
-    client.core().retryWriteQueries();
+    client.core().retryQueries();
     return new Database(
         client,
         () -> {
@@ -192,7 +192,7 @@ public final class Themis {
   }
 
   private static AsyncDatabase asyncDatabase(AsyncThemisClient client, Runnable release) {
-    client.core().retryWriteQueries();
+    client.core().retryQueries();
     return new AsyncDatabase(
         client,
         () -> {

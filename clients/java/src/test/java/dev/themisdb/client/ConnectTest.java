@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.themisdb.client.errors.ClientClosedException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.admin.Admin;
 import dev.themisdb.client.generated.admin.AsyncAdmin;
@@ -147,5 +148,14 @@ class ConnectTest {
       calls.forEach(call -> assertThrows(ConfigurationException.class, call::run));
     }
     assertEquals(List.of(), transport.requests());
+  }
+
+  @Test
+  void closingADatabaseClosesItsViews() {
+    ConnectOptions other = ConnectOptions.builder().namespace("other").build();
+    Database db = Themis.connect("http://fake", fake().build());
+    var things = db.withOptions(other).collection("c");
+    db.close();
+    assertThrows(ClientClosedException.class, () -> things.get("k"));
   }
 }

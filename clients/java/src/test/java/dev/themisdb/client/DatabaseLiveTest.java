@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -162,29 +165,101 @@ class DatabaseLiveTest {
       assertEquals(tasks.get("t2").orElseThrow(), feed.iterator().next().document());
     }
     assertEquals(
-        List.of(DAY.plusDays(2)),
+        List.of(tasks.get("t2").orElseThrow()),
         tasks
             .vectorSearch(
                 new float[] {1, 1}, late, VectorSearchOptions.builder().attribute("vector").build())
             .stream()
-            .map(match -> match.document().due())
+            .map(DocumentMatch::doc)
             .toList());
   }
 
   @Test
   void graphsAndSeriesWork(Database db) {
-    db.admin().createCollection("roads", "graph");
     db.collection("towns").putMany(List.of(Map.of("_key", "a"), Map.of("_key", "b")));
     var roads = db.collection("roads");
     roads.put("r", Map.of("_from", "towns/a", "_to", "towns/b"));
     assertEquals(Set.of("_key", "_rev", "_from", "_to"), roads.get("r").orElseThrow().keySet());
     assertEquals(roads.get("r"), roads.findOne(Map.of()));
-    assertEquals(1, roads.graphPaths("towns/a", "towns/b").size());
+    var path = roads.graphPaths("towns/a", "towns/b").get(0);
+    assertEquals(List.of("towns/a", "towns/b"), path.nodes());
+    assertEquals(List.of("roads/r"), path.edges());
     assertEquals(List.of("towns/b"), roads.graphTraverse("towns/a"));
     var heat = db.collection("heat");
     assertEquals(
         1, heat.appendPoints(Map.of("room", "a"), List.of(Map.of("time", Instant.EPOCH, "c", 20))));
     assertEquals(1, heat.queryPoints().size());
+  }
+
+  @Test
+  void edgesCreateAGraphCollectionButKeepAnExistingModel(Database db) {
+    Map<String, Object> edge = Map.of("_key", "e", "_from", "towns/a", "_to", "towns/b");
+    Update ends = new Update().set("_from", "towns/a").setOnInsert("_to", "towns/b");
+    db.collection("towns").put("a", Map.of());
+    List<Function<DocumentCollection<Map<String, Object>>, Object>> writes =
+        List.of(
+            into -> into.insert(edge),
+            into -> into.put("e", edge),
+            into -> into.putMany(List.of(edge)),
+            into -> into.update("e", ends, UpdateOptions.UPSERT));
+    var notes = db.collection("notes");
+    notes.putMany(List.of(edge, Map.of()));
+    for (int n = 0; n < writes.size(); n++) {
+      var write = writes.get(n);
+      Function<DocumentCollection<Map<String, Object>>, Object> readAndWrite =
+          into -> {
+            assertEquals(
+                List.of(Optional.empty(), Optional.empty()), into.getMany(List.of("e", "f")));
+            var unused = write.apply(into);
+            return into.get("e").orElseThrow().get("_to");
+          };
+      for (boolean inTransaction : List.of(false, true)) {
+        assertTrue(notes.delete("e"));
+        var roads = db.collection("roads_" + inTransaction + n);
+        for (var into : List.of(roads, notes)) {
+          assertEquals(
+              "towns/b",
+              inTransaction
+                  ? db.transaction(tx -> readAndWrite.apply(tx.collection(into)))
+                  : readAndWrite.apply(into));
+        }
+        assertEquals("graph", db.admin().getCollection(roads.name()).model());
+      }
+    }
+    assertEquals("document", db.admin().getCollection("notes").model());
+  }
+
+  record Reading(String _key, Date at, double level) {}
+
+  @Test
+  void aRewriteKeepsFinerTimesAndWarnsOnceAboutOtherLosses(Database db) {
+    var plain = db.collection("readings");
+    var typed = db.collection("readings", Reading.class);
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("dev.themisdb.client");
+    logger.setFilter(
+        entry -> !(entry.getMessage().contains("loses data") && warnings.add(entry.getMessage())));
+    try {
+      for (String at : List.of("0001-01-01T00:00:00.000Z", "1969-12-31T23:59:59.999999001Z")) {
+        plain.put("a", Map.of("at", at, "level", new BigDecimal("19.90")));
+        Reading read = typed.get("a").orElseThrow();
+        typed.put("a", new Reading("a", read.at(), 1));
+        assertEquals(at, plain.get("a").orElseThrow().get("at"));
+        assertEquals(1, typed.count(Map.of("at", read.at())));
+      }
+      assertEquals(List.of(), warnings);
+      plain.put("a", Map.of("level", 9007199254740993L, "unit", "m"));
+      record Level(BigDecimal level) {}
+      var levels = db.collection("readings", Level.class);
+      levels.put("a", levels.get("a").orElseThrow());
+      typed.putMany(typed.iterate());
+      typed.putMany(typed.iterate());
+      assertEquals(2, warnings.size());
+      assertTrue(warnings.get(0).contains("the field 'unit'"), warnings::toString);
+      assertTrue(warnings.get(1).contains("digits of a double"), warnings::toString);
+    } finally {
+      logger.setFilter(null);
+    }
   }
 
   @Test

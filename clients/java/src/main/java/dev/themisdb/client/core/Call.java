@@ -66,6 +66,9 @@ final class Call {
   /** Whether the timeout only ends retries, and not the wait for a node that is alive. */
   boolean outlastsTimeout;
 
+  /** Whether this page belongs to a read that can start over, and so may leave a silent node. */
+  boolean canRerun;
+
   /** The read consistency, whose parameters end the target. */
   Freshness freshness = Freshness.UNSPECIFIED;
 

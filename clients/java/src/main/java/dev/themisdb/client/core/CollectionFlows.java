@@ -1,6 +1,7 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.DeleteEntry;
@@ -12,17 +13,20 @@ import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +42,18 @@ public final class CollectionFlows<T> {
           "\\$(set|unset|inc|mul|min|max|push|pull|pullAll|pop|addToSet|add_to_set|setOnInsert"
               + "|set_on_insert|rename|currentDate|bit)");
 
+  private static final Set<String> EDGE_ENDS = Set.of("_from", "_to");
+
+  /** How many documents of a stream decide on the model of a new collection. */
+  private static final int LOOKAHEAD = 1000;
+
   final Core core;
   final CollectionRef ref;
   final TypeReference<T> type;
+
+  /** The same collection, which is created as a graph collection if it is missing. */
+  private final CollectionRef edgeRef;
+
   private final Json json;
   private final @Nullable TransactionFlows transaction;
 
@@ -57,6 +70,7 @@ public final class CollectionFlows<T> {
       Core core, CollectionRef ref, TypeReference<T> type, @Nullable TransactionFlows transaction) {
     this.core = core;
     this.ref = ref;
+    this.edgeRef = ref.in(ref.namespace(), "graph");
     this.type = type;
     this.json = core.options.json();
     this.transaction = transaction;
@@ -128,11 +142,18 @@ public final class CollectionFlows<T> {
     EntityFlows.rejectIfMatch(options);
     Json.Encoded encoded = encode(document);
     if (transaction != null) {
-      return transaction.insert(encoded).map(key -> new DocumentWrite(key, null, true));
+      return transaction
+          .writingEdges(isEdge(encoded))
+          .insert(encoded)
+          .map(key -> new DocumentWrite(key, null, true));
     }
     SystemAttributes own = SystemAttributes.of(json, encoded, ref.template(null));
     Function<String, Step<DocumentWrite>> create =
-        key -> write(key, entity -> EntityFlows.create(core, entity, own.document(), options));
+        key ->
+            write(
+                target(isEdge(encoded)),
+                key,
+                entity -> EntityFlows.create(core, entity, own.document(), options));
     return own.address() != null
         ? create.apply(SystemAttributes.keyOf(own.address()))
         : Step.recovering(
@@ -143,22 +164,49 @@ public final class CollectionFlows<T> {
   /** Stores a document under this key, whatever its own is. */
   public Step<DocumentWrite> put(Object key, T document, WriteOptions options) {
     checkNamespace(options.namespace());
+    json.decoder.dropped(type).beforePut(name());
     Json.Encoded plain = SystemAttributes.extract(encode(document), new HashMap<>());
     return transaction != null
         ? transaction
+            .writingEdges(isEdge(plain))
             .put(text(key), plain, options)
             .map(done -> new DocumentWrite(text(key), null, null))
-        : write(key, entity -> EntityFlows.put(core, entity, plain, options));
+        : write(
+            target(isEdge(plain)), key, entity -> EntityFlows.put(core, entity, plain, options));
   }
 
   /** Stores documents under their own keys, and counts them. */
   public Step<Long> putMany(Iterable<? extends T> documents, CallOptions options) {
     check(options);
+    DroppedValues dropped = json.decoder.dropped(type);
+    Iterator<? extends T> rest = documents.iterator();
+    Supplier<Json.Encoded> take =
+        () -> {
+          T document = rest.next();
+          dropped.beforePut(name());
+          return encode(document);
+        };
+    Deque<Json.Encoded> first = new ArrayDeque<>();
+    boolean areEdges = rest.hasNext();
+    while (areEdges && first.size() < LOOKAHEAD && rest.hasNext()) {
+      first.add(take.get());
+      areEdges = isEdge(first.getLast());
+    }
     Iterator<Json.Encoded> encoded =
-        StreamSupport.stream(documents.spliterator(), false).map(this::encode).iterator();
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            return !first.isEmpty() || rest.hasNext();
+          }
+
+          @Override
+          public Json.Encoded next() {
+            return first.isEmpty() ? take.get() : first.remove();
+          }
+        };
     return transaction != null
-        ? transaction.putAll(encoded)
-        : PutMany.all(core, ref, encoded, options).map(PutManyResult::written);
+        ? transaction.writingEdges(areEdges).putAll(encoded)
+        : PutMany.all(core, target(areEdges), encoded, options).map(PutManyResult::written);
   }
 
   /** Applies a merge patch, whose nulls are kept whatever the mapper omits. */
@@ -172,12 +220,17 @@ public final class CollectionFlows<T> {
         ? transaction
             .patch(text(key), plain, options)
             .map(done -> new DocumentWrite(text(key), null, false))
-        : write(key, entity -> EntityFlows.patch(core, entity, plain, options));
+        : write(ref, key, entity -> EntityFlows.patch(core, entity, plain, options));
   }
 
   /** Applies update operators, and yields the new document. */
   public Step<T> update(Object key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
-    return documents().update(text(key), changes, upsert, options);
+    boolean isEdge = upsert && setsEnds(new OperandEncoder(json, type, true).changes(changes));
+    DocumentFlows<T> flows =
+        transaction == null
+            ? new DocumentFlows<>(core, target(isEdge), type)
+            : transaction.writingEdges(isEdge).documents(type);
+    return flows.update(text(key), changes, upsert, options);
   }
 
   /** Deletes a document, and yields whether it existed. */
@@ -219,6 +272,26 @@ public final class CollectionFlows<T> {
     return encoded;
   }
 
+  private CollectionRef target(boolean writesEdges) {
+    return writesEdges ? edgeRef : ref;
+  }
+
+  private static boolean isEdge(Json.Encoded document) {
+    Map<String, JsonNode> ends = new HashMap<>();
+    if (new String(document.json(), StandardCharsets.ISO_8859_1).contains("\"_from\"")) {
+      var unused = EncodedFields.extract(document, EDGE_ENDS, ends);
+    }
+    return ends.values().stream().filter(JsonNode::isTextual).count() == EDGE_ENDS.size();
+  }
+
+  private static boolean setsEnds(Map<?, ?> changes) {
+    return EDGE_ENDS.stream()
+        .allMatch(
+            end ->
+                changes.values().stream()
+                    .anyMatch(fields -> fields instanceof Map<?, ?> map && map.get(end) != null));
+  }
+
   private static void rejectOperators(Iterator<String> names, Predicate<String> isOperator) {
     names.forEachRemaining(
         name -> {
@@ -229,8 +302,10 @@ public final class CollectionFlows<T> {
         });
   }
 
-  private Step<DocumentWrite> write(Object key, Function<EntityLocator, Step<WriteResult>> flow) {
-    return ref.runOnEntity(core, text(key), flow)
+  private Step<DocumentWrite> write(
+      CollectionRef target, Object key, Function<EntityLocator, Step<WriteResult>> flow) {
+    return target
+        .runOnEntity(core, text(key), flow)
         .map(
             result ->
                 new DocumentWrite(result.key(), Long.toString(result.version()), result.created()));

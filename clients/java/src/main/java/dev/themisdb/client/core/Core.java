@@ -40,7 +40,7 @@ public final class Core {
   final Map<String, String> headers;
   final boolean hasTokenProvider;
   volatile @Nullable String token;
-  volatile boolean retriesWriteQueries;
+  volatile boolean retriesQueries;
 
   /** Set by the driver to wake its background refresh. */
   volatile Runnable requestRefresh = () -> {};
@@ -71,7 +71,7 @@ public final class Core {
     this.models = shared.models;
     this.headers = shared.headers;
     this.hasTokenProvider = shared.hasTokenProvider;
-    this.retriesWriteQueries = shared.retriesWriteQueries;
+    this.retriesQueries = shared.retriesQueries;
     this.requestRefresh = shared.requestRefresh;
   }
 
@@ -130,9 +130,9 @@ public final class Core {
     session.merge(token);
   }
 
-  /** Gives each query that writes a generated idempotency key, with which it is retried. */
-  public void retryWriteQueries() {
-    retriesWriteQueries = true;
+  /** Retries a query that writes, under a generated key, and reruns a read whose cursor is lost. */
+  public void retryQueries() {
+    retriesQueries = true;
   }
 
   /** Fails the polls of all change feeds. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.Consistency;
 import dev.themisdb.client.DocumentPage;
 import dev.themisdb.client.FindOptions;
 import dev.themisdb.client.ListedEntity;
@@ -17,6 +18,7 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -279,7 +281,28 @@ public final class DocumentFlows<T> {
     ObjectNode body = filterBody("find", filter);
     Call call = readCall(body, ReadOptions.DEFAULT);
     call.body = Json.encodeModel(body);
-    return new Rows<>(core, "", type, Map.of(), QueryOptions.DEFAULT).openedBy(call);
+    Rows<T> rows = new Rows<>(core, "", type, Map.of(), QueryOptions.DEFAULT).openedBy(call);
+    // A rerun would read another snapshot.
+    return call.freshness.consistency() == Consistency.SNAPSHOT ? rows : rows.resumable();
+  }
+
+  /** Reads the latest documents with these keys, as far as they match a filter. */
+  Step<Map<String, T>> byKey(List<String> keys, Map<String, ?> filter) {
+    ObjectNode body = filterBody("find", filter);
+    JsonNode condition = body.path("filter");
+    ObjectNode both = body.putObject("filter").set("_key", Json.tree(Map.of("$in", keys)));
+    if (!condition.isEmpty()) {
+      both.putArray("$and").add(condition);
+    }
+    ReadOptions strong = ReadOptions.builder().consistency(Consistency.STRONG).build();
+    return read(body, new ClassReference<>(ObjectNode.class), strong)
+        .map(
+            rows -> {
+              Map<String, T> found = new HashMap<>();
+              rows.forEach(
+                  row -> found.put(row.path("_key").asText(), json.decoder.row(row, type)));
+              return found;
+            });
   }
 
   private <R> Step<DocumentPage<R>> read(
@@ -387,7 +410,8 @@ public final class DocumentFlows<T> {
         .then(
             reply -> {
               rows.begin(reply);
-              return QueryFlows.all(rows, startedAt);
+              boolean canRerun = core.retriesQueries && !call.writes;
+              return QueryFlows.all(canRerun ? rows.openedBy(call).restartable() : rows, startedAt);
             });
   }
 

@@ -3,7 +3,6 @@ package dev.themisdb.client.core;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Operation;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +28,17 @@ final class ModelCache {
   Step<String> resolve(
       Core core, String namespace, String collection, EntityLocator.CallScope scope) {
     String configured = core.options.model();
-    return configured != null ? Step.done(configured) : fetch(core, namespace, collection, scope);
+    return configured != null
+        ? Step.done(configured)
+        : fetch(core, namespace, collection, scope, DEFAULT_MODEL);
   }
 
-  /** Returns the cached or fetched model. The client's default applies only to new collections. */
-  Step<String> find(Core core, String namespace, String collection) {
+  /** Returns the cached or fetched model. A missing collection gets {@code ifMissing}. */
+  Step<String> find(Core core, String namespace, String collection, String ifMissing) {
     String model = known(namespace, collection);
     EntityLocator.CallScope scope =
         new EntityLocator.CallScope(namespace, null, core.clock.getAsLong());
-    return model != null ? Step.done(model) : fetch(core, namespace, collection, scope);
+    return model != null ? Step.done(model) : fetch(core, namespace, collection, scope, ifMissing);
   }
 
   void clear() {
@@ -45,7 +46,11 @@ final class ModelCache {
   }
 
   private Step<String> fetch(
-      Core core, String namespace, String collection, EntityLocator.CallScope scope) {
+      Core core,
+      String namespace,
+      String collection,
+      EntityLocator.CallScope scope,
+      String ifMissing) {
     Operation operation = Operation.GET_COLLECTION;
     String target = Targets.path(operation, namespace, collection);
     Call call = new Call(operation, target, core.timeoutNanos(scope.timeout()));
@@ -56,7 +61,7 @@ final class ModelCache {
         .map(
             reply -> {
               if (EntityFlows.isAbsent(reply)) {
-                return Objects.requireNonNullElse(core.options.model(), DEFAULT_MODEL);
+                return ifMissing;
               }
               String model = reply.decoded(Collection.class).model();
               if (known.size() >= COLLECTIONS_MAX) {

@@ -60,7 +60,8 @@ public final class QueryFlows {
       QueryOptions options) {
     // The caller needs all rows, so use the largest pages. The server limits their size in bytes.
     Rows<T> rows = new Rows<>(core, text, rowType, params, options, PAGE_SIZE_MAX);
-    return all(rows, core.clock.getAsLong());
+    boolean canRerun = core.retriesQueries && isReadOnly(text);
+    return all(canRerun ? rows.restartable() : rows, core.clock.getAsLong());
   }
 
   /** Fetches the remaining rows; the timeout counts from {@code startedAt}. */
@@ -68,6 +69,9 @@ public final class QueryFlows {
     return Step.recovering(
         () -> all(rows, new ArrayList<>(), startedAt),
         error -> {
+          if (rows.restartAfter(error)) {
+            return all(rows, startedAt);
+          }
           if (!(error instanceof EncodingException)) {
             throw error;
           }
@@ -173,7 +177,7 @@ public final class QueryFlows {
     String key = options.idempotencyKey();
     if (key != null && operation == Operation.QUERY_AQL) {
       call.headers.put(Headers.IDEMPOTENCY_KEY, Checks.idempotencyKey(key));
-    } else if (call.writes && core.retriesWriteQueries) {
+    } else if (call.writes && core.retriesQueries) {
       Headers.addKey(core, call.headers, null, false);
     }
     return call;
@@ -184,9 +188,7 @@ public final class QueryFlows {
     TopologyView view = core.router.view();
     // Release 0.3, whose token table has no ID, ignores the key.
     boolean honorsKey = view != null && view.tableId() != null;
-    return core.retriesWriteQueries
-        && call.headers.containsKey(Headers.IDEMPOTENCY_KEY)
-        && honorsKey;
+    return core.retriesQueries && call.headers.containsKey(Headers.IDEMPOTENCY_KEY) && honorsKey;
   }
 
   /** ThemisClient stores durations as text, in which two days are less than a minute. */

@@ -322,7 +322,7 @@ final class RetryLoop {
 
   private @Nullable Long silenceNanos() {
     boolean mayFailOver = call.isLongRunning && isRepeatable() && limiter.hasUnlimitedFailover();
-    return LivenessWatch.silenceNanos(core, call, mayFailOver);
+    return LivenessWatch.silenceNanos(core, call, mayFailOver || call.canRerun);
   }
 
   /** Whether this attempt need not leave time for another one. */
@@ -343,6 +343,15 @@ final class RetryLoop {
     if (!failure.reused() && !poolWasBusy && !isStillRunning) {
       core.router.recordFailure(node);
       core.requestRefresh.run();
+    }
+    if (call.canRerun
+        && failure.kind() == TransportFailure.Kind.TIMEOUT
+        && failure.sent()
+        && !isStillRunning) {
+      // Another node would only forward the request to the silent one.
+      throw errorOf(
+          node,
+          new TransportFailure(TransportFailure.Kind.LOST, "the node stopped responding", true));
     }
     outcomeUnknown |= failure.sent() && call.writes;
     boolean repeatable = isRepeatable() || !failure.sent();

@@ -3,6 +3,7 @@ package dev.themisdb.client.core;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.QueryOptions;
+import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.QueryExtra;
 import dev.themisdb.client.generated.QueryResult;
@@ -34,6 +35,8 @@ public final class Rows<T> {
   final int pageSize;
   private final ArrayDeque<JsonNode> buffer = new ArrayDeque<>();
   private @Nullable Call opening;
+  private @Nullable CursorRecovery recovery;
+  private boolean isResumable;
   private boolean begun;
   private boolean closed;
   private long received;
@@ -96,6 +99,32 @@ public final class Rows<T> {
     return this;
   }
 
+  /** Allows {@link #restartAfter}, for a caller that can discard the rows it has. */
+  synchronized Rows<T> restartable() {
+    recovery = new CursorRecovery();
+    return this;
+  }
+
+  /** Continues after a lost cursor. The rows must be documents, in no particular order. */
+  synchronized Rows<T> resumable() {
+    isResumable = true;
+    return restartable();
+  }
+
+  /** Makes the next fetch start over, if the error has lost the cursor and a rerun is allowed. */
+  synchronized boolean restartAfter(ThemisException error) {
+    if (closed || cursor == null || recovery == null || !recovery.claimRerun(error)) {
+      return false;
+    }
+    if (!isResumable) {
+      buffer.clear(); // the rerun will not skip these rows
+    }
+    begun = false;
+    cursor = null;
+    received = 0;
+    return true;
+  }
+
   /** Takes the first page from a request that was sent elsewhere. */
   void begin(CallResult reply) {
     var unused = addPage(reply);
@@ -143,6 +172,17 @@ public final class Rows<T> {
   }
 
   private Step<Boolean> fetch(long startedAt, int size) {
+    return Step.recovering(
+        () -> fetchPage(startedAt, size),
+        error -> {
+          if (!isResumable || !restartAfter(error)) {
+            throw error;
+          }
+          return fetchPage(core.clock.getAsLong(), size);
+        });
+  }
+
+  private Step<Boolean> fetchPage(long startedAt, int size) {
     Call call = next(size);
     if (call == null) {
       return Step.done(false);
@@ -193,6 +233,7 @@ public final class Rows<T> {
     // Any other node would have to forward the request to the cursor's owner.
     call.anyReplica = true;
     call.first = node;
+    call.canRerun = recovery != null;
     return call;
   }
 
@@ -209,7 +250,11 @@ public final class Rows<T> {
     received += page.results().size();
     cursor = page.cursor();
     node = reply.endpoint();
-    buffer.addAll(page.results());
+    for (JsonNode row : page.results()) {
+      if (recovery == null || !isResumable || recovery.isNew(row)) {
+        buffer.add(row);
+      }
+    }
     if (cursor == null && renewal != null) {
       renewal.stop();
     }

@@ -12,7 +12,6 @@ import dev.themisdb.client.Filters;
 import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
-import dev.themisdb.client.Urn;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ArrayMatching;
@@ -25,6 +24,7 @@ import dev.themisdb.client.generated.PointsFound;
 import dev.themisdb.client.generated.SeriesFound;
 import dev.themisdb.client.generated.VectorMatch;
 import dev.themisdb.client.generated.VectorMatches;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -130,21 +130,43 @@ public final class StandaloneFlows<T> {
     if (options.textAttributes() != null) {
       request.member("text_attributes", encoder.paths(options.textAttributes()), null);
     }
-    return list(
-        request, VectorMatches.class, found -> found.results().stream().map(this::match).toList());
+    Map<String, ?> condition =
+        options.arrayMatching() == null || filter.containsKey(FilterEncoding.MATCHING)
+            ? filter
+            : Filters.matching(options.arrayMatching(), filter);
+    return list(request, VectorMatches.class, VectorMatches::results)
+        .then(hits -> hits.isEmpty() ? Step.done(List.of()) : withDocuments(hits, condition));
   }
 
-  private DocumentMatch<T> match(VectorMatch match) {
-    String key = Objects.requireNonNullElse(match.key(), match.uuid());
-    return new DocumentMatch<>(
-        key, match.score(), collection.decode(match.doc(), Urn.parse(match.urn()), key, 0));
+  /** A search omits the vectors, so this reads its hits, and drops those that no longer match. */
+  private Step<List<DocumentMatch<T>>> withDocuments(
+      List<VectorMatch> hits, Map<String, ?> filter) {
+    List<String> keys =
+        hits.stream().map(hit -> Objects.requireNonNullElse(hit.key(), hit.uuid())).toList();
+    return collection
+        .documents()
+        .byKey(keys, filter)
+        .map(
+            found -> {
+              List<DocumentMatch<T>> matches = new ArrayList<>();
+              for (int at = 0; at < hits.size(); at++) {
+                T document = found.get(keys.get(at));
+                if (document != null) {
+                  matches.add(new DocumentMatch<>(keys.get(at), hits.get(at).score(), document));
+                }
+              }
+              return matches;
+            });
   }
 
-  /** Yields the vertices reached, by default as IDs. */
+  /** Yields the vertices reached, as IDs. */
   public Step<List<String>> graphTraverse(String start, GraphTraverseOptions options) {
     checkCollection(options.edgeType());
     RequestBuilder request = CollectionRequests.graphTraverse(name, start, options);
-    request.member("ids", Objects.requireNonNullElse(options.ids(), true), null);
+    if (!Objects.requireNonNullElse(options.ids(), true)) {
+      throw new ConfigurationException("ids(false) is not supported: for URNs, use db.client()");
+    }
+    request.member("ids", true, null);
     return list(request, GraphNodes.class, GraphNodes::nodes);
   }
 
@@ -155,7 +177,19 @@ public final class StandaloneFlows<T> {
     if (options.weight() != null) {
       request.member("weight", encoder.path(options.weight()), null);
     }
-    return list(request, GraphPathList.class, GraphPathList::paths);
+    return list(
+        request,
+        GraphPathList.class,
+        found -> found.paths().stream().map(StandaloneFlows::withIds).toList());
+  }
+
+  private static GraphPath withIds(GraphPath path) {
+    List<String> nodes = path.nodeIds();
+    List<String> edges = path.edgeIds();
+    if (nodes == null || edges == null) {
+      throw new ConfigurationException("graphPaths needs a server of release 0.4 or newer");
+    }
+    return new GraphPath(nodes, edges, path.weight(), nodes, edges);
   }
 
   /** Appends points to one series. */

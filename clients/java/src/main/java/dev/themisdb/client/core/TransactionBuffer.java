@@ -56,6 +56,7 @@ final class TransactionBuffer {
   private final Json json;
   private final Map<Urn, Read> reads = new LinkedHashMap<>();
   private final Map<Urn, Write> writes = new LinkedHashMap<>();
+  private final Map<String, String> writtenModels = new HashMap<>();
   private long bytes;
   private final Map<String, Address> named = new HashMap<>();
 
@@ -381,6 +382,10 @@ final class TransactionBuffer {
 
   private void append(Address address, Write write, Json.@Nullable Encoded merged) {
     Urn urn = address.urn();
+    if (writtenModels.putIfAbsent(scopeOf(urn), urn.model()) == null
+        && urn.model().equals("graph")) {
+      readdressMisses(urn);
+    }
     bytes += sizeOf(write) - sizeOf(writes.put(urn, write));
     remember(address);
     Write step = merged == null ? write : new Write(Op.PATCH, merged, null);
@@ -392,6 +397,27 @@ final class TransactionBuffer {
     writesAfterDelete |= hasDelete && step.op != Op.DELETE;
     hasDelete |= step.op == Op.DELETE;
     dependsOnOrder |= merged != null || (hasDelete && stepBytes > 0);
+  }
+
+  /** The model under which {@code namespace/collection} was first written. */
+  synchronized @Nullable String writtenModel(String scope) {
+    return writtenModels.get(scope);
+  }
+
+  private static String scopeOf(Urn urn) {
+    return urn.namespace() + "/" + urn.collection();
+  }
+
+  /** Reads of a missing collection had to guess its model, which its first edge now settles. */
+  private void readdressMisses(Urn edge) {
+    for (Urn urn : List.copyOf(reads.keySet())) {
+      if (!urn.model().equals(edge.model())
+          && scopeOf(urn).equals(scopeOf(edge))
+          && version(urn) == 0) {
+        reads.remove(urn);
+        reads.put(Address.of(edge, urn.uuid()).urn(), new Read(0, null));
+      }
+    }
   }
 
   private Entry entry(Urn urn, @Nullable Write write) {

@@ -34,9 +34,19 @@ public final class TransactionFlows {
   private final @Nullable String model;
   private final String namespace;
   private final String name;
+  private final boolean writesEdges;
 
   TransactionFlows(
       TransactionAttempt attempt, @Nullable String model, String namespace, String name) {
+    this(attempt, model, namespace, name, false);
+  }
+
+  private TransactionFlows(
+      TransactionAttempt attempt,
+      @Nullable String model,
+      String namespace,
+      String name,
+      boolean writesEdges) {
     // Validates the names.
     Address.template(model == null ? "document" : model, namespace, name);
     this.attempt = attempt;
@@ -46,6 +56,16 @@ public final class TransactionFlows {
     this.model = model;
     this.namespace = namespace;
     this.name = name;
+    this.writesEdges = writesEdges;
+  }
+
+  /** Returns flows that, for edges, create a missing collection as a graph collection. */
+  TransactionFlows writingEdges(boolean areEdges) {
+    return areEdges ? new TransactionFlows(attempt, model, namespace, name, true) : this;
+  }
+
+  private String modelIfMissing() {
+    return writesEdges ? "graph" : Objects.requireNonNullElse(core.options.model(), "document");
   }
 
   /**
@@ -55,7 +75,7 @@ public final class TransactionFlows {
    * @return its flows
    */
   public TransactionFlows in(String scope) {
-    return new TransactionFlows(attempt, model, Checks.name(scope, "namespace"), name);
+    return new TransactionFlows(attempt, model, Checks.name(scope, "namespace"), name, writesEdges);
   }
 
   /**
@@ -66,8 +86,7 @@ public final class TransactionFlows {
    * @return the flows
    */
   public <T> DocumentFlows<T> documents(TypeReference<T> type) {
-    String assumed =
-        model != null ? model : Objects.requireNonNullElse(core.options.model(), "document");
+    String assumed = model != null ? model : modelIfMissing();
     return new DocumentFlows<>(
         core, new CollectionRef(assumed, namespace, name, model == null), type, attempt);
   }
@@ -364,12 +383,18 @@ public final class TransactionFlows {
 
   private Step<String> model() {
     String scope = namespace + "/" + name;
-    String known = model != null ? model : attempt.models.get(scope);
-    return known != null
-        ? Step.done(known)
-        : core.models
-            .find(core, namespace, name)
-            .map(found -> attempt.models.computeIfAbsent(scope, absent -> found));
+    if (model != null) {
+      return Step.done(model);
+    }
+    // The first write decides on the model of a missing collection, whatever earlier reads assumed.
+    String written = buffer.writtenModel(scope);
+    String known = written != null || writesEdges ? written : attempt.models.get(scope);
+    if (known != null) {
+      return Step.done(known);
+    }
+    return core.models
+        .find(core, namespace, name, modelIfMissing())
+        .map(found -> writesEdges ? found : attempt.models.computeIfAbsent(scope, absent -> found));
   }
 
   private Step<String> create(Address address, Json.Encoded document) {

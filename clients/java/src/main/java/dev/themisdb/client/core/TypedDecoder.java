@@ -41,6 +41,7 @@ final class TypedDecoder {
 
   // Keeps a value such as 1e999999999 from being expanded.
   private static final int INTEGER_DIGITS_MAX = 1000;
+  private static final List<String> DERIVED_FIELDS = List.of("_key", "_id", "_rev");
 
   private final ObjectMapper mapper;
   private final ObjectReader lenient;
@@ -49,6 +50,7 @@ final class TypedDecoder {
   private final FetchedKeys fetchedKeys;
   private final @Nullable Boolean fillKeys;
   private final Map<Type, Set<String>> fieldsByType = new ConcurrentHashMap<>();
+  private final Map<Type, DroppedValues> droppedByType = new ConcurrentHashMap<>();
 
   TypedDecoder(
       ObjectMapper mapper,
@@ -58,7 +60,7 @@ final class TypedDecoder {
     this.mapper = mapper;
     this.fetchedKeys = fetchedKeys;
     this.fillKeys = fillKeys;
-    ObjectReader reader = mapper.reader().withHandler(new SystemAttributeSkipper());
+    ObjectReader reader = mapper.reader().withHandler(new UnknownFieldHandler());
     this.lenient = reader.withAttribute(Tolerance.class, Tolerance.ALL);
     this.strict =
         strictReads == null || strictReads
@@ -77,7 +79,7 @@ final class TypedDecoder {
   <T> T row(JsonNode row, TypeReference<T> type) {
     if (type instanceof DocumentType && row instanceof ObjectNode document) {
       Set<String> wanted = filledFields(type);
-      for (String name : List.of("_key", "_id", "_rev")) {
+      for (String name : DERIVED_FIELDS) {
         if (!wanted.contains(name) || document.path(name).isNull()) {
           document.remove(name);
         }
@@ -130,6 +132,11 @@ final class TypedDecoder {
     return value;
   }
 
+  /** Returns what the reads of a type have dropped. */
+  DroppedValues dropped(TypeReference<?> type) {
+    return droppedByType.computeIfAbsent(type.getType(), DroppedValues::new);
+  }
+
   private Set<String> filledFields(TypeReference<?> type) {
     Set<String> declared = declaredFields(type);
     return declared.isEmpty() && type instanceof DocumentType ? Set.of("_key", "_rev") : declared;
@@ -161,7 +168,7 @@ final class TypedDecoder {
   private <T> T decode(JsonNode tree, TypeReference<T> type, ObjectReader reader) {
     String reason = "the deserializer returned null";
     try {
-      T value = readExactly(tree, type, reader);
+      T value = readExactly(tree, type, reader.withAttribute(DroppedValues.class, dropped(type)));
       if (value != null) {
         return value;
       }
@@ -231,9 +238,10 @@ final class TypedDecoder {
   }
 
   /**
-   * Skips attributes such as {@code _key} even if the application's mapper rejects unknown ones.
+   * Reports dropped fields. Skips attributes such as {@code _key} even if the application's mapper
+   * rejects unknown ones.
    */
-  private static final class SystemAttributeSkipper extends DeserializationProblemHandler {
+  private static final class UnknownFieldHandler extends DeserializationProblemHandler {
     @Override
     public boolean handleUnknownProperty(
         DeserializationContext context,
@@ -242,6 +250,9 @@ final class TypedDecoder {
         Object target,
         String name)
         throws IOException {
+      if (!DERIVED_FIELDS.contains(name)) {
+        DroppedValues.report(context, "the field '" + name + "'");
+      }
       if (name.startsWith("_")) {
         parser.skipChildren();
         return true;

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DateDeserializers;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
@@ -157,7 +158,7 @@ public final class ValueEncoding {
     return type == Duration.class || type == BigInteger.class;
   }
 
-  private static boolean hasOwnFormat(
+  static boolean hasOwnFormat(
       MapperConfig<?> config, Class<?> type, @Nullable BeanProperty property) {
     if (config.getDefaultPropertyFormat(type).hasPattern()) {
       return true;
@@ -238,7 +239,12 @@ public final class ValueEncoding {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return readingSeconds(deserializer);
+      boolean isDefaultDate =
+          deserializer.getClass().getEnclosingClass() == DateDeserializers.class
+              && config.getDateFormat() instanceof StdDateFormat;
+      return isDefaultDate
+          ? new LegacyTimeDeserializer(deserializer)
+          : readingSeconds(deserializer);
     }
   }
 
