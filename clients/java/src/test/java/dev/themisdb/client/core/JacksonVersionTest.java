@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -86,8 +87,8 @@ class JacksonVersionTest {
   void everyResponseModelIsReadAsItWasWritten() throws Exception {
     int models = 0;
     for (Path file : classFiles(CLASSES.resolve("dev/themisdb/client/generated"))) {
-      String name = file.getFileName().toString().replace(".class", "");
-      Class<?> type = Class.forName("dev.themisdb.client.generated." + name);
+      String name = CLASSES.relativize(file).toString().replace(".class", "");
+      Class<?> type = Class.forName(name.replace(File.separatorChar, '.'));
       if (type.isRecord() && type.isAnnotationPresent(JsonIgnoreProperties.class)) {
         Object model = example(type, 0);
         assertEquals(model, Json.decodeModel(Json.encodeModel(model), type));
