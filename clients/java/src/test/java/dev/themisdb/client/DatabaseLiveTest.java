@@ -156,7 +156,7 @@ class DatabaseLiveTest {
   void feedsSearchesAndIndexesUseTheDocumentType(Database db) {
     var tasks = db.collection("things", Task.class);
     assertEquals("ready", tasks.createIndex(List.of("due")).state());
-    assertEquals("ready", tasks.createIndex(List.of("due")).state());
+    assertEquals(List.of("due"), tasks.createIndex(List.of("-due")).fields());
     var late = Filters.gt("due", DAY.plusDays(1));
     try (var feed =
         tasks.changes(ChangeFeedOptions.builder().filter(late).types(ChangeType.PUT).build())) {
@@ -202,6 +202,8 @@ class DatabaseLiveTest {
             into -> into.put("e", edge),
             into -> into.putMany(List.of(edge)),
             into -> into.update("e", ends, UpdateOptions.UPSERT));
+    db.collection("indexed").createIndex(List.of("_from", "since"));
+    assertEquals("graph", db.admin().getCollection("indexed").model());
     var notes = db.collection("notes");
     notes.putMany(List.of(edge, Map.of()));
     for (int n = 0; n < writes.size(); n++) {

@@ -79,11 +79,15 @@ public final class StandaloneFlows<T> {
         change);
   }
 
-  /** Creates an index, and its collection if that is missing. */
+  /** Creates an index, and its collection if that is missing. It serves both sort directions. */
   public Step<Index> createIndex(List<String> fields, CreateIndexOptions options) {
     List<String> stored =
         fields.stream()
-            .map(field -> isExpression(field, options) ? field : encoder.indexPath(field))
+            .map(
+                field ->
+                    isExpression(field, options)
+                        ? field
+                        : encoder.indexPath(field.replaceFirst("^-", "")))
             .toList();
     RequestBuilder request = CollectionRequests.createIndex(name, stored, options);
     if (options.stored() != null) {
@@ -91,18 +95,20 @@ public final class StandaloneFlows<T> {
     }
     boolean waits = Objects.requireNonNullElse(options.waitUntilReady(), true);
     Supplier<Step<Index>> create = () -> Provisioning.untilReady(core, request, name, waits);
-    return unlessMissing(create, () -> createCollection().then(created -> create.get()));
+    return unlessMissing(create, () -> createCollection(stored).then(created -> create.get()));
   }
 
   private static boolean isExpression(String field, CreateIndexOptions options) {
-    return !field.matches("(?U)(\\w|\\.|\\[\\*])+")
+    return !field.matches("(?U)-?(\\w|\\.|\\[\\*])+")
         && Objects.requireNonNullElse(
             Provisioning.hasExpressions(options.expressions(), List.of(field)), false);
   }
 
-  private Step<Collection> createCollection() {
+  private Step<Collection> createCollection(List<String> indexed) {
+    boolean hasEdges = indexed.contains("_from") || indexed.contains("_to");
     RequestBuilder request =
-        CollectionRequests.create(name, collection.ref.model(), CollectionSettings.DEFAULT);
+        CollectionRequests.create(
+            name, hasEdges ? "graph" : collection.ref.model(), CollectionSettings.DEFAULT);
     return Provisioning.orExisting(core, request, name, true);
   }
 
