@@ -18,6 +18,8 @@ from pydantic import BaseModel, BeforeValidator, Field, PlainSerializer, compute
 
 import themis
 from themis import ConfigurationError, Database, DuplicateKey, ForeignKeyDefinition, PreconditionFailed, ThemisClient
+from themis.transport.message import FailureKind, TransportFailure
+from themis.transport.sockets import SocketTransport
 
 pytestmark = pytest.mark.medium
 
@@ -169,6 +171,23 @@ def test_edges_create_a_graph_collection(db: Database, in_transaction: bool) -> 
     db.transaction(write) if in_transaction else write(db)
     models = {each.name: each.model for each in db.admin.list_collections()}
     assert (len(models), models) == (9, {name: name.partition("_")[0] for name in models})
+
+
+def test_a_query_whose_response_is_lost_writes_once(endpoint: str, namespace: str) -> None:
+    losses = ["/query/aql"]
+
+    class Lossy(SocketTransport):
+        def send(self, request: Any, timeout: float) -> Any:
+            response = super().send(request, timeout)
+            if request.target in losses:
+                raise TransportFailure(FailureKind.LOST, losses.pop(), sent=True)
+            return response
+
+    with themis.connect(endpoint, namespace=namespace, transport=Lossy()) as db:
+        db.collection("notes").insert({})
+        db.client.topology()  # replaces the view that shows whether the server honors keys
+        db.query("INSERT {} INTO notes")
+        assert (losses, db.collection("notes").count()) == ([], 2)
 
 
 def test_a_view_is_closed_only_with_its_database(db: Database) -> None:

@@ -399,7 +399,7 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
 def _may_resend_query(core: Core, call: Call) -> bool:
     """Whether a query that writes is retried. Release 0.3, whose token table has no ID, ignores its key."""
     view = core.router.view
-    honors_key = view is not None and view.table_id is not None
+    honors_key = view is not None and view.honors_query_keys
     return core.options.retries_write_queries and "Idempotency-Key" in call.headers and honors_key
 
 

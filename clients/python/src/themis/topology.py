@@ -44,7 +44,18 @@ class ShardNodes(NamedTuple):
 class TopologyView:
     """One epoch of the topology, indexed."""
 
-    __slots__ = ("_by_id", "_table", "cluster_id", "epoch", "etag", "nodes", "shards", "table_id", "topology")
+    __slots__ = (
+        "_by_id",
+        "_table",
+        "cluster_id",
+        "epoch",
+        "etag",
+        "honors_query_keys",
+        "nodes",
+        "shards",
+        "table_id",
+        "topology",
+    )
 
     def __init__(self, topology: Topology, etag: str | None = None, held: TopologyView | None = None) -> None:
         """`held` is the view whose `table_id` the request named."""
@@ -55,6 +66,7 @@ class TopologyView:
         self._by_id = {node.node_id: _node_info(node) for node in topology.nodes}
         self.nodes: tuple[NodeInfo, ...] = tuple(self._by_id.values())
         self.table_id = None if topology.token_table is None else topology.token_table.id
+        self.honors_query_keys = self.table_id is not None  # both began with release 0.4
         self._table: TokenTable = self._read_table(topology, held)
         self.shards = {shard.shard_id: self._shard_nodes(shard) for shard in topology.shards}
         unlisted = [shard_id for shard_id in self._table.shard_ids() if shard_id not in self.shards]
