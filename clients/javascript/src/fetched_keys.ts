@@ -11,8 +11,9 @@ const READS_MAX = 10_000;
 
 /** Why `putMany` refuses a document. */
 export const AMBIGUOUS_WRITE =
-  "it was read from this collection and then changed: to replace the original, pass [key, document] or " +
-  "create the client with fillKeys: true; to store a copy, pass a new object without _key or use fillKeys: false";
+  "it is or resembles a document that was read from this collection, and has changes: to replace the original, pass " +
+  "[key, document] or create the client with fillKeys: true; to store a copy, pass a new object without _key or use " +
+  "fillKeys: false";
 
 /** How a document relates to an earlier read. */
 export interface FetchedKey {
@@ -25,7 +26,6 @@ export interface FetchedKey {
 
 interface Read {
   readonly key: string;
-  readonly collection: string;
   readonly names: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export class FetchedKeys {
   /** The client's option. */
   readonly fillKeys: boolean | undefined;
   readonly #results = new WeakMap<object, Read | null>();
-  /** The latest reads, by key and revision. */
+  /** The latest reads, by key and revision, and by key and collection. */
   readonly #recent = new Map<string, Read>();
 
   constructor(fillKeys: boolean | undefined) {
@@ -43,12 +43,14 @@ export class FetchedKeys {
 
   /** Records that a read has filled the `_key` of a document. */
   record(document: Record<string, unknown>, collection: string): void {
-    const read = { key: String(document["_key"]), collection, names: Object.keys(document) };
+    const read = { key: String(document["_key"]), names: Object.keys(document).filter((name) => name !== "_rev") };
     this.#results.set(document, read);
-    this.#recent.delete(labelOf(document));
-    this.#recent.set(labelOf(document), read);
-    if (this.#recent.size > READS_MAX) {
-      this.#recent.delete(this.#recent.keys().next().value as string);
+    for (const label of [labelOf(document, collection), labelOf({ _key: read.key }, collection)]) {
+      this.#recent.delete(label);
+      this.#recent.set(label, read);
+      if (this.#recent.size > 2 * READS_MAX) {
+        this.#recent.delete(this.#recent.keys().next().value as string);
+      }
     }
   }
 
@@ -69,7 +71,7 @@ export class FetchedKeys {
     if (own !== undefined) {
       return own?.key === key ? { key, read: own, relation: "same" } : undefined;
     }
-    const read = this.#recent.get(labelOf(document));
+    const read = this.#recent.get(labelOf(document, collection));
     const names = Object.keys(document);
     // The rows of a query have an `_id`.
     if (read === undefined || "_id" in document || !names.includes("_key")) {
@@ -78,11 +80,11 @@ export class FetchedKeys {
     if (document["_rev"] !== undefined) {
       return { key, read, relation: "copy" };
     }
-    const isSimilar = read.collection === collection && read.names.every((name, at) => name === names[at]);
+    const isSimilar = read.names.every((name) => name in document) || names.every((name) => read.names.includes(name));
     return isSimilar ? { key, read, relation: "similar" } : undefined;
   }
 }
 
-function labelOf({ _key, _rev }: Record<string, unknown>): string {
-  return `${String(_rev)}/${String(_key)}`;
+function labelOf({ _key, _rev }: Record<string, unknown>, collection: string): string {
+  return `${_rev === undefined ? collection : `@${String(Number(_rev))}`}/${String(_key)}`;
 }

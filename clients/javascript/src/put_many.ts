@@ -336,7 +336,7 @@ class BulkLoad {
       } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
         if (this.#isCopied.get(entry.fetched.read) === true) {
           retries.push(this.#generatedEntry(entry.position, entry.json));
-        } else if (entry.fetched.relation === "similar" || this.#options.keys.fetchedKeys.fillKeys === true) {
+        } else if (this.#options.keys.fetchedKeys.fillKeys === true) {
           this.#repeated.add(entry.address.urn.uuid);
           retries.push(keyedEntry(entry.position, entry.address, entry.json));
         } else {

@@ -327,10 +327,24 @@ live("a fetched object is plain, and writing it again stores no copy", async (se
     seat.row++;
     await assert.rejects(seats.putMany([seat]), /fillKeys/);
   }
-  await seats.putMany([{ _key: "a", row: 1 }]);
+  await seats.putMany([["a", { _key: "a", row: 1 }]]);
   const seat = await seats.get("a", { type });
   await seats.putMany([2, 3].map((row) => ({ ...seat, row })));
   assert.deepEqual(await rowsOf(seats), [1, 2, 3]);
+});
+
+live("a single copy without _rev does not replace its original", async (seats, db) => {
+  const archive = db.collection("archive");
+  for (const [key, type] of Object.entries({ a: Seat.omit({ _rev: true }), b: Seat })) {
+    await Promise.all([seats.put(key, { row: 0 }), archive.put(key, { row: 0 })]);
+    const seat = { ...(await seats.get(key, { type })) };
+    delete seat._rev;
+    await archive.get(key, { type });
+    for (const copy of [{ ...seat, row: 1 }, { aisle: true, ...seat }, { _key: seat._key }]) {
+      await assert.rejects(seats.putMany([copy]), /fillKeys/);
+    }
+    assert.deepEqual(await seats.get(key), { row: 0 });
+  }
 });
 
 live(
