@@ -163,7 +163,7 @@ export class ClientCore {
     this.runtime = runtime;
     this.transport = transport;
     this.tokens = tokens;
-    this.liveness = new LivenessMonitor(transport);
+    this.liveness = new LivenessMonitor(transport, () => this.longPolls.freeConnections);
     const locality = new Locality(options.datacenter, options.rack);
     this.router = new Router(options.endpoints, runtime.clock, runtime.uniform, locality, options.discovers);
     this.session = options.sessions ? new Session() : null;

@@ -5,7 +5,7 @@
  * instead, so that other calls always get one.
  */
 
-import { LONG_POLLS_MAX } from "./platform.js";
+import { CONNECTIONS_MAX, LONG_POLLS_MAX } from "./platform.js";
 import type { Sleep } from "./wait.js";
 
 const INTERVAL_MS_MIN = 500;
@@ -20,6 +20,11 @@ export class LongPollLimiter {
 
   constructor(sleep: Sleep) {
     this.#sleep = sleep;
+  }
+
+  /** The connections to a node that the long polls leave for other requests. */
+  get freeConnections(): number {
+    return CONNECTIONS_MAX - this.#waiting;
   }
 
   /** Runs a long poll if the limit allows. Otherwise runs a short one, after a pause if the feed has caught up. */

@@ -6,7 +6,10 @@ import type { Scope } from "./scope.js";
 import { FetchTransport } from "./transport/fetch.js";
 import type { Transport } from "./transport/message.js";
 
-/** Concurrent long polls per client. Browsers open at most six HTTP/1.1 connections per host. */
+/** The HTTP/1.1 connections that browsers open per host. */
+export const CONNECTIONS_MAX = 6;
+
+/** Concurrent long polls per client. */
 export const LONG_POLLS_MAX = 2;
 
 /** Creates the default transport. Throws ConfigurationError. */

@@ -10,6 +10,9 @@ import { FEED_POOL_SIZE, NodeTransport } from "./transport/node.js";
 /** Concurrent long polls per client. The rest of the feed pool serves feeds that poll at intervals. */
 export const LONG_POLLS_MAX = FEED_POOL_SIZE - 8;
 
+/** The requests to one node that may be in flight before a liveness probe has to wait. Probes use the feed pool. */
+export const CONNECTIONS_MAX = Infinity;
+
 /** Creates the default transport. Throws ConfigurationError. */
 export function defaultTransport({ tls, poolSize, connectTimeout }: Partial<ClientOptions>): Transport {
   const pool = new NodeTransport({ tls, poolSize, connectTimeout });

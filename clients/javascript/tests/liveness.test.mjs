@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { ThemisClient, TimeoutError } from "../dist/esm/index.js";
+import { LivenessMonitor, SilentNodeFailure } from "../dist/esm/transport/liveness.js";
 
 test("a statement is awaited until its node has been silent for the timeout", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -33,4 +34,15 @@ test("a statement is awaited until its node has been silent for the timeout", as
   assert.ok(failure instanceof TimeoutError && failure.outcomeUnknown);
   assert.ok(statement.signal.aborted);
   await client.close();
+});
+
+test("a node does not count as silent while requests hold all connections to it", async () => {
+  let respond;
+  const response = new Promise((resolve) => (respond = resolve));
+  const monitor = new LivenessMonitor({ send: () => response }, () => 2);
+  const send = (url, silenceMs) => monitor.send({ endpoint: { url } }, silenceMs, 600_000, undefined);
+  const busy = Promise.all([send("http://busy", 6), send("http://busy", 6)]);
+  await assert.rejects(send("http://silent", 60), SilentNodeFailure);
+  respond("rows");
+  assert.deepEqual(await busy, ["rows", "rows"]);
 });

@@ -9,7 +9,7 @@
  * default they are sent only to the page's own origin.
  */
 
-import { checkChoice, checkOptionNames } from "../validation.js";
+import { checkChoice, checkCount, checkOptionNames } from "../validation.js";
 import { onAbort, reasonOf, TIMED_OUT } from "../wait.js";
 import {
   type SendOptions,
@@ -18,6 +18,7 @@ import {
   type TransportRequest,
   type TransportResponse,
 } from "./message.js";
+import { Semaphore } from "./semaphore.js";
 
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
 const CREDENTIALS: readonly RequestCredentials[] = ["same-origin", "include", "omit"];
@@ -38,6 +39,11 @@ export interface FetchTransportOptions {
    * nodes (`"include"`, which requires Access-Control-Allow-Credentials), or nowhere (`"omit"`).
    */
   readonly credentials?: "same-origin" | "include" | "omit";
+  /**
+   * The maximum number of requests in flight per node, not counting change feeds. Default: 32. Outside browsers each
+   * takes a connection, and a node refuses more than 200 from one address.
+   */
+  readonly poolSize?: number;
 }
 
 /** A transport based on `fetch`. The platform limits the connections: about six per host in browsers. */
@@ -45,16 +51,19 @@ export class FetchTransport implements Transport {
   readonly #fetch: typeof globalThis.fetch;
   readonly #credentials: RequestCredentials;
   readonly #sendsUserAgent: boolean;
+  readonly #poolSize: number;
+  readonly #pools = new Map<string, Semaphore>();
 
   /**
    * Create a transport.
    *
    * @param fetch A replacement for the global `fetch`.
-   * @param options The credentials mode.
+   * @param options The credentials mode and the request limit.
    * @throws ConfigurationError if an option is invalid.
    */
   constructor(fetch?: typeof globalThis.fetch, options: FetchTransportOptions = {}) {
-    const { credentials = "same-origin" } = checkOptionNames(options, ["credentials"]);
+    const { credentials = "same-origin", poolSize = 32 } = checkOptionNames(options, ["credentials", "poolSize"]);
+    this.#poolSize = checkCount(poolSize, "poolSize");
     this.#credentials = checkChoice(credentials, "credentials", CREDENTIALS);
     this.#fetch = fetch ?? ((input, init) => globalThis.fetch(input, init));
     // In some browsers a custom User-Agent would need the server's CORS permission.
@@ -63,7 +72,7 @@ export class FetchTransport implements Transport {
   }
 
   /** Send a request and read the whole response. */
-  async send(request: TransportRequest, { timeoutMs, signal }: SendOptions): Promise<TransportResponse> {
+  async send(request: TransportRequest, { timeoutMs, signal, changeFeed }: SendOptions): Promise<TransportResponse> {
     signal?.throwIfAborted();
     const controller = new AbortController();
     const timer = setTimeout(() => {
@@ -74,8 +83,15 @@ export class FetchTransport implements Transport {
       onAbort(signal, () => {
         controller.abort();
       });
+    let sent = false as boolean;
+    const exchange = (): Promise<TransportResponse> => {
+      sent = true;
+      return this.#exchange(request, controller.signal);
+    };
     try {
-      return await this.#exchange(request, controller.signal);
+      return await (changeFeed === true
+        ? exchange()
+        : this.#poolOf(request.endpoint.url).run(exchange, controller.signal));
     } catch (error) {
       // Cancel any unread body to release the connection.
       controller.abort();
@@ -83,7 +99,10 @@ export class FetchTransport implements Transport {
         throw reasonOf(signal);
       }
       if (controller.signal.reason === TIMED_OUT) {
-        throw new TransportFailure("timeout", "timed out waiting for the response", { sent: true, cause: error });
+        throw new TransportFailure("timeout", `timed out waiting for ${sent ? "the response" : "a connection"}`, {
+          sent,
+          cause: error,
+        });
       }
       throw error;
     } finally {
@@ -95,6 +114,12 @@ export class FetchTransport implements Transport {
   /** Does nothing. */
   close(): void {
     // The platform owns the connections.
+  }
+
+  #poolOf(url: string): Semaphore {
+    const pool = this.#pools.get(url) ?? new Semaphore(this.#poolSize);
+    this.#pools.set(url, pool);
+    return pool;
   }
 
   async #exchange(request: TransportRequest, signal: AbortSignal): Promise<TransportResponse> {

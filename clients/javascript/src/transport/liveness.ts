@@ -19,8 +19,12 @@ export class SilentNodeFailure extends TransportFailure {}
 export class LivenessMonitor {
   readonly #transport: Transport;
   readonly #probes = new Map<string, Promise<unknown>>();
+  readonly #inFlight = new Map<string, number>();
+  readonly #connections: () => number;
 
-  constructor(transport: Transport) {
+  /** @param connections How many connections to one node the requests and their probes share. */
+  constructor(transport: Transport, connections: () => number) {
+    this.#connections = connections;
     this.#transport = transport;
   }
 
@@ -40,12 +44,17 @@ export class LivenessMonitor {
       });
     const intervalMs = silenceMs / PROBES_PER_TIMEOUT;
     let silentIntervals = 0;
+    this.#count(request.endpoint, 1);
     try {
       const response = this.#transport.send(request, { timeoutMs: timeoutMs ?? TIMEOUT_MS_MAX, signal: ended.signal });
       for (;;) {
         const outcome = await withTimeout(Promise.resolve(response), intervalMs, signal);
         if (outcome !== TIMED_OUT) {
           return outcome;
+        }
+        if (timeoutMs !== undefined && (this.#inFlight.get(request.endpoint.url) ?? 0) >= this.#connections()) {
+          // A probe would wait behind these requests, and a busy node would seem silent.
+          continue;
         }
         if (++silentIntervals >= PROBES_PER_TIMEOUT) {
           ended.abort();
@@ -62,8 +71,13 @@ export class LivenessMonitor {
         );
       }
     } finally {
+      this.#count(request.endpoint, -1);
       stopListening?.();
     }
+  }
+
+  #count({ url }: Endpoint, change: number): void {
+    this.#inFlight.set(url, (this.#inFlight.get(url) ?? 0) + change);
   }
 
   #probe(endpoint: Endpoint, timeoutMs: number): Promise<unknown> {
