@@ -66,8 +66,12 @@ export function withQueryRetries({ options, router }: ClientCore, call: Call): C
 /** How long an attempt waits for a node that responds to no probe; undefined if its node is not probed. */
 export function silenceMsOf({ options, router }: ClientCore, call: Call, { limiter }: CallState): number | undefined {
   const silenceMs = Math.max(options.retry.attemptTimeoutMs, SILENCE_MS_MIN);
+  const mayRerun = options.rerunsReads === true && call.operation.operationId === "queryNext";
   const mayFailOver =
-    call.query !== undefined && call.repeatable !== false && router.isCluster && limiter.hasUnlimitedFailover;
+    call.query !== undefined &&
+    call.repeatable !== false &&
+    router.isCluster &&
+    (mayRerun || limiter.hasUnlimitedFailover);
   if (mayFailOver && silenceMs < call.timeoutMs) {
     return silenceMs;
   }

@@ -10,7 +10,7 @@ import { encodeFilter, matchingToSend, sortPaths } from "./filters.js";
 import { warn } from "./hooks.js";
 import { encodeStrict, RawJson } from "./json.js";
 import type { ReadOptions, ResolvedOptions } from "./options.js";
-import { query, type QueryResult, sessionRead } from "./queries.js";
+import { isLostCursor, query, type QueryResult, RERUNS_MAX, sessionRead } from "./queries.js";
 import { RowIterator } from "./row_iterator.js";
 import { parseRow, type Schema } from "./schema.js";
 import { isObject } from "./shapes.js";
@@ -88,6 +88,7 @@ export interface DocumentExecutor {
   execute(request: DocumentRequest, options: InvokeOptions): Promise<QueryResult>;
 }
 
+const SEEN_KEYS_MAX = 1_000_000;
 const OPERATORS = ["set", "unset", "inc", "min", "max", "push", "addToSet", "pull"];
 
 /** Builds the requests of one collection, and decodes their results. */
@@ -232,19 +233,19 @@ export function executeRequest(
   const body = requestBody(request, locate);
   // A filter may scan for long, so like a query it is exempt from the attempt timeout.
   const call = request.keys.length === 0 ? { query: "" } : {};
-  const send = (): Promise<CallReply> => {
+  const send = (began: number): Promise<CallReply> => {
     if (request.kind === "write") {
       const outlastsTimeout = request.keys.length === 0 && hasDefaultTimeout(core, options);
       return invokeRaw(core, "writeDocuments", options, { body }, { ...call, outlastsTimeout });
     }
-    return sendRead(core, body, options);
+    return sendRead(core, body, options, began);
   };
-  return query(core, "", {}, options, send).catch((error: unknown) => {
+  return query(core, "", {}, options, send, request.kind === "read").catch((error: unknown) => {
     throw withUpgradeHint(error, request.method);
   });
 }
 
-/** Iterates over the matches of a filter through a cursor on the server. */
+/** Iterates over the matches of a filter. If the cursor is lost, it starts again and skips the keys already seen. */
 export async function* streamDocuments(
   core: ClientCore,
   { namespace, name }: CollectionRef,
@@ -259,15 +260,38 @@ export async function* streamDocuments(
     filter: encodeFilter(filter, formats),
     array_matching: arrayMatching,
   };
-  const rows = new RowIterator<Document>(core, "", {}, options, { send: () => sendRead(core, body, options) });
-  yield* rows;
-  logWarnings(rows.warnings);
+  // A second run would read another snapshot.
+  let mayRerun = !core.options.read.withOverrides(options).isSnapshot;
+  const seen = new Set<unknown>();
+  for (let reruns = 0; ; reruns++) {
+    const rows = new RowIterator<Document>(core, "", {}, options, { send: () => sendRead(core, body, options) });
+    try {
+      for await (const row of rows) {
+        if (!seen.has(row["_key"])) {
+          mayRerun &&= seen.add(row["_key"]).size <= SEEN_KEYS_MAX;
+          reruns = 0;
+          yield row;
+        }
+      }
+      logWarnings(rows.warnings);
+      return;
+    } catch (error) {
+      if (!(mayRerun && rows.stats !== null && isLostCursor(error) && reruns < RERUNS_MAX)) {
+        throw error;
+      }
+    }
+  }
 }
 
-function sendRead(core: ClientCore, body: Document, options: InvokeOptions): Promise<CallReply> {
+function sendRead(
+  core: ClientCore,
+  body: Document,
+  options: InvokeOptions,
+  began = core.runtime.clock(),
+): Promise<CallReply> {
   const { read, headers } = sessionRead(core, options);
   const parts = { body: { ...body, consistency: read.consistency, max_lag_ms: read.maxLagMs } };
-  return invokeRaw(core, "readDocuments", options, parts, { query: "", headers, anyReplica: read.anyReplica });
+  return invokeRaw(core, "readDocuments", options, parts, { query: "", began, headers, anyReplica: read.anyReplica });
 }
 
 /** The only row of a result, or null. Warnings are logged, since the return value cannot carry them. */

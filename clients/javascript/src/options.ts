@@ -195,6 +195,8 @@ export interface ResolvedOptions {
   readonly hasDefaultBudget: boolean;
   /** Whether a query that writes gets a generated idempotency key and is retried. */
   readonly retriesWriteQueries?: boolean;
+  /** Whether a read of all rows runs again if its cursor is lost. */
+  readonly rerunsReads?: boolean;
   readonly hooks: readonly Hooks[];
   readonly idempotencyKeys: boolean;
   readonly arrayMatching: ArrayMatching | undefined;

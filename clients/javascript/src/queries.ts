@@ -22,6 +22,7 @@ import {
 } from "./calls.js";
 import type { ReadConsistency } from "./consistency.js";
 import type { Call, CallReply, ClientCore } from "./core.js";
+import { ApiError, TransportError } from "./errors.js";
 import { encodeDocument, encodeStrict, RawJson } from "./json.js";
 import type { NamespaceOption, ReadOptions } from "./options.js";
 import { SESSION_HEADER } from "./session.js";
@@ -86,29 +87,51 @@ const CURSOR = /^(\d{1,15}):([A-Za-z0-9._-]+)$/;
 const WRITE_KEYWORD = /(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])/i;
 const LOOP_KEYWORD = /\bfor\b/i;
 
-/** All rows of a query, or some and a cursor. `send` replaces its first request. */
+/** How often a read runs again after losing its cursor, unless it makes progress. */
+export const RERUNS_MAX = 3;
+
+/** Sends the first request of a query. `began` is when the timeout started. */
+export type FirstRequest = (began: number) => Promise<CallReply>;
+
+/** Whether the failure to fetch a later page means that the cursor is gone, as after the crash of its node. */
+export function isLostCursor(error: unknown): boolean {
+  return error instanceof ApiError
+    ? error.code === "cursor_not_found" || [502, 503, 504].includes(error.status)
+    : error instanceof TransportError;
+}
+
+/** All rows of a query, or some and a cursor. `send` replaces its first request; `isRead` allows running it again. */
 export async function query<T>(
   core: ClientCore,
   text: string,
   params: QueryParams,
   options: PageOptions,
-  send?: () => Promise<CallReply>,
+  send?: FirstRequest,
+  isRead = send === undefined && !WRITE_KEYWORD.test(text),
 ): Promise<QueryResult<T>> {
-  const began = core.runtime.clock();
+  const began = outlastsTimeout(core, text, options) ? undefined : core.runtime.clock();
+  const mayRerun = isRead && core.options.rerunsReads === true && options.cursor === undefined;
   const rows = new RowReader<T>(core, text, params, options, send);
-  const results: T[] = [];
-  let page: readonly T[];
-  try {
-    do {
-      page = await rows.fetch(outlastsTimeout(core, text, options) ? undefined : began);
-      for (const row of page) {
-        results.push(row);
+  for (let reruns = 0; ; reruns++) {
+    try {
+      return await collect(rows, began, options.batchSize === undefined);
+    } catch (error) {
+      if (!(mayRerun && rows.cursor !== undefined && isLostCursor(error) && reruns < RERUNS_MAX)) {
+        void rows.close();
+        throw error;
       }
-    } while (rows.cursor !== undefined && options.batchSize === undefined);
-  } catch (error) {
-    void rows.close();
-    throw error;
+      rows.rewind();
+    }
   }
+}
+
+async function collect<T>(rows: RowReader<T>, began: number | undefined, isWhole: boolean): Promise<QueryResult<T>> {
+  const results: T[] = [];
+  do {
+    for (const row of await rows.fetch(began)) {
+      results.push(row);
+    }
+  } while (rows.cursor !== undefined && isWhole);
   const { cursor } = rows;
   return { results, ...(cursor === undefined ? {} : { cursor }), ...(rows.metadata as ResultInfo) };
 }
@@ -166,8 +189,10 @@ export class RowReader<T> {
   readonly #core: ClientCore;
   readonly #text: string;
   readonly #params: QueryParams;
+  /** Kept for a rerun, because the caller may have changed the parameters by then. */
+  #request: ReturnType<typeof requestOf> | undefined;
   readonly #options: QueryOptions;
-  readonly #send: (() => Promise<CallReply>) | undefined;
+  readonly #send: FirstRequest | undefined;
   #cursor: string | undefined;
   #received = 0;
   #node: Endpoint | undefined;
@@ -175,13 +200,7 @@ export class RowReader<T> {
   #isClosed = false;
 
   /** @throws ConfigurationError if an option is invalid. */
-  constructor(
-    core: ClientCore,
-    text: string,
-    params: QueryParams,
-    options: PageOptions,
-    send?: () => Promise<CallReply>,
-  ) {
+  constructor(core: ClientCore, text: string, params: QueryParams, options: PageOptions, send?: FirstRequest) {
     if (typeof text !== "string") {
       throw invalidArgument("the query", "a string", text);
     }
@@ -245,12 +264,24 @@ export class RowReader<T> {
     }
   }
 
+  /** Makes the next fetch start the query again. */
+  rewind(): void {
+    void this.close();
+    this.#isClosed = false;
+    this.#received = 0;
+  }
+
   #first(began: number): Promise<CallReply> {
     if (this.#send !== undefined) {
-      return this.#send();
+      return this.#send(began);
     }
     const mayWrite = WRITE_KEYWORD.test(this.#text);
-    const { parts, headers, anyReplica } = requestOf(this.#core, this.#text, this.#params, this.#options);
+    const { parts, headers, anyReplica } = (this.#request ??= requestOf(
+      this.#core,
+      this.#text,
+      this.#params,
+      this.#options,
+    ));
     const { idempotencyKey } = this.#options;
     const generatesKey = mayWrite && this.#core.options.retriesWriteQueries === true;
     Object.assign(headers, keyHeader(this.#core, generatesKey ? idempotencyKey : (idempotencyKey ?? false)));

@@ -1,6 +1,7 @@
 /** The entry point of the package. */
 
 import { createCore } from "../client.js";
+import { ConfigurationError } from "../errors.js";
 import { parseExactly } from "../exact_number.js";
 import { LOSSLESS } from "../formats.js";
 import { attachDirectory } from "../local_directory.js";
@@ -74,6 +75,9 @@ export function connect(target: unknown = defaultUrls().urls, options?: ConnectO
     return connect(undefined, target as ConnectOptions);
   }
   const given = checkOptionNames(options ?? {}, CONNECT_OPTIONS);
+  if (given.transport !== undefined && (given.tls ?? given.poolSize) !== undefined) {
+    throw new ConfigurationError("tls and poolSize do not apply to a custom transport: configure that instead");
+  }
   if (!isPath(target)) {
     return open(mergeOptions(parseUrls(target), given), defaultToken, () => Promise.resolve());
   }
@@ -97,6 +101,7 @@ function open(
     formats: LOSSLESS,
     parseDecimal: options.parseDecimal ?? parseExactly,
     retriesWriteQueries: true,
+    rerunsReads: true,
   };
   const core = createCore(options, resolved, fallbackToken);
   return new Database(core, () => core.close().finally(detach));
