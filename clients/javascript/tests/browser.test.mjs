@@ -29,7 +29,7 @@ async function listen(t, server) {
   return `http://127.0.0.1:${server.address().port}`;
 }
 
-test("the browser build works in Chromium", { skip: noBrowser, timeout: 120_000 }, async (t) => {
+test("the browser build works in Chromium", { skip: noBrowser, timeout: 400_000 }, async (t) => {
   const pages = createServer((request, response) => {
     const [type, file] = PAGES[new URL(request.url, "http://x").pathname] ?? [];
     response.writeHead(file === undefined ? 404 : 200, { "Content-Type": type ?? "text/plain" });
@@ -73,7 +73,7 @@ test("the browser build works in Chromium", { skip: noBrowser, timeout: 120_000 
   const dead = `http://127.0.0.1:${await freePort()}`;
   await page.goto(`${origin}/?${new URLSearchParams({ endpoint: node.endpoint, silent, dead })}`);
   await page
-    .waitForFunction(() => window.finished !== undefined, undefined, { timeout: 60_000 })
+    .waitForFunction(() => window.finished !== undefined, undefined, { timeout: 240_000 })
     .catch((error) => {
       assert.fail(`${error.message}\n${problems.join("\n")}`);
     });

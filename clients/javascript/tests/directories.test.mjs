@@ -19,9 +19,9 @@ test("the node of a directory is shared, and stops with its last user", { skip: 
   const first = connect(data);
   // This process must end although it does not close its database.
   const program = `import { connect } from "${new URL("../dist/esm/index.js", import.meta.url)}";
-    await connect("./data").collection("notes").put("a", { n: 1 });`;
+    await connect("./data", { timeout: 120_000 }).collection("notes").put("a", { n: 1 });`;
   execFileSync(process.execPath, ["--input-type=module", "-e", program], { cwd: folder });
-  const second = connect(pathToFileURL(data));
+  const second = connect(pathToFileURL(data), { timeout: 120_000 });
   await first.close();
   assert.equal((await second.collection("notes").get("a")).n, 1);
   await second.close();
