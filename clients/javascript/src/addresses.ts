@@ -35,8 +35,8 @@ export interface CollectionRef {
   readonly name: string;
 }
 
-// The model of a collection that is created by its first write.
-const DEFAULT_MODEL = "document";
+/** The model of a collection that is created by its first write. */
+export const DEFAULT_MODEL = "document";
 const MODELS_MAX = 4096;
 const URN_START = /^urn:themis:/i;
 
@@ -86,7 +86,11 @@ export async function withAddress<T, O extends CallOptions>(
       // The collection was dropped and recreated with another model.
     }
   }
-  const locate = keyResolver(await modelOf(core, collection, options, began), core.options.namespace, collection);
+  const locate = keyResolver(
+    (await modelOf(core, collection, options, began)) ?? DEFAULT_MODEL,
+    core.options.namespace,
+    collection,
+  );
   const remaining = limitsOf(core, options).timeoutMs - (core.runtime.clock() - began);
   return run(locate(address), { ...options, timeout: Math.max(remaining, 1) });
 }
@@ -101,7 +105,7 @@ export async function addressResolver(
   const keys = new Map<string, KeyResolver>();
   for (const collection of new Set(addresses.map(tryCollectionOf))) {
     if (collection !== null) {
-      const model = await modelOf(core, collection, options, began);
+      const model = (await modelOf(core, collection, options, began)) ?? DEFAULT_MODEL;
       keys.set(collection, keyResolver(model, core.options.namespace, collection));
     }
   }
@@ -111,13 +115,13 @@ export async function addressResolver(
   };
 }
 
-/** The model of a collection of any namespace, from the cache if it is there. */
+/** The model of a collection of any namespace, from the cache if it is there; null if it is missing. */
 export async function findModel(
   core: ClientCore,
   namespace: string,
   collection: string,
   options: CallOptions,
-): Promise<string> {
+): Promise<string | null> {
   return (
     core.models.get(cacheKey(namespace, collection)) ??
     modelOf(core, collection, options, core.runtime.clock(), namespace)
@@ -128,14 +132,14 @@ function cacheKey(namespace: string, collection: string): string {
   return `${namespace}/${collection}`;
 }
 
-/** Fetches a collection's model; returns the default model if the collection does not exist. */
+/** Fetches a collection's model; null if the collection does not exist. */
 async function modelOf(
   core: ClientCore,
   collection: string,
   options: CallOptions,
   began: number,
   namespace = core.options.namespace,
-): Promise<string> {
+): Promise<string | null> {
   try {
     const path = { namespace, collection };
     const { model } = await invoke(core, "getCollection", isCollection, options, { path }, { began });
@@ -146,7 +150,7 @@ async function modelOf(
     return model;
   } catch (error) {
     if (error instanceof NotFoundError) {
-      return DEFAULT_MODEL;
+      return null;
     }
     throw error;
   }

@@ -80,6 +80,7 @@ import { asDuplicateKey } from "./entity_errors.js";
 import type { BatchPutOptions, CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import type { AppendPointsOptions, PointColumns, SeriesPoint } from "./points.js";
 import { type Documents, putMany } from "./put_many.js";
+import type { QueryResult } from "./queries.js";
 import { parseEntity, parseFetched, type Schema, type TypeOption } from "./schema.js";
 import { MODELS } from "./urn.js";
 import { bindOptions, checkOptionNames, typeTag } from "./validation.js";
@@ -122,6 +123,8 @@ export class CollectionHandle<
   readonly namespace: string;
   readonly #detectsModel: boolean;
   #model: Model;
+  /** Whether the server or a URN has named the model. */
+  #isModelKnown = false;
   #locate: KeyResolver;
   readonly #core: ClientCore;
   readonly #type: Schema<T> | undefined;
@@ -144,9 +147,13 @@ export class CollectionHandle<
       optionNames: { read: READ_OPTIONS, write: WRITE_OPTIONS },
       execute: (request, options) => {
         this.#detectModel(request.keys[0]);
-        return withRowKeys(core, this, request.keys, options, (locate) =>
-          executeRequest(core, request, locate, options),
-        );
+        const send = (body: Document): Promise<QueryResult> =>
+          withRowKeys(core, this, request.keys, options, (locate) =>
+            executeRequest(core, { ...request, body }, locate, options),
+          );
+        return request.body["upsert"] === true && this.#model === "graph" && !this.#isModelKnown
+          ? this.#run(options, null, () => send({ ...request.body, model: this.#model }))
+          : send(request.body);
       },
     });
   }
@@ -198,6 +205,13 @@ export class CollectionHandle<
       throw asDuplicateKey(error, this.name, key);
     });
     return key;
+  }
+
+  /** @internal */
+  expectEdges(areEdges: boolean): void {
+    if (!this.#isModelKnown && areEdges !== (this.#model === "graph")) {
+      this.#setModel(areEdges ? "graph" : "document", false);
+    }
   }
 
   /** @internal */
@@ -523,7 +537,8 @@ export class CollectionHandle<
     return urn.model === this.#model ? put : { ...put, address: { urn: this.#locate(urn.uuid).urn, name } };
   }
 
-  #setModel(model: Model): void {
+  #setModel(model: Model, isKnown = true): void {
+    this.#isModelKnown = isKnown;
     this.#locate = keyResolver(model, this.namespace, this.name);
     this.#model = model;
   }

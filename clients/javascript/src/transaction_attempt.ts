@@ -7,15 +7,15 @@
  * snapshot of a read-only transaction, or the reservation of one that keeps conflicting. Both expire.
  */
 
-import type { CollectionSchema, TransactionHandle, TransactionResult } from "./_generated/models.js";
+import type { TransactionHandle, TransactionResult } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isSequenceValue, isTransactionResponse } from "./_generated/shapes.js";
-import { type Address, type CollectionRef, type DocumentKey, findModel } from "./addresses.js";
+import type { Address, CollectionRef, DocumentKey } from "./addresses.js";
 import * as batch from "./batch.js";
 import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf } from "./calls.js";
 import { type ClientCore, perform } from "./core.js";
 import { type DocumentRequest, requestBody } from "./document_queries.js";
-import { primaryKeyOf, primaryKeySchema, withRowKeys } from "./primary_keys.js";
+import { withRowKeys } from "./primary_keys.js";
 import { type KeyContext, splitEncoded, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
 import { formatEtags, getEncoded, type VersionMatch } from "./entities.js";
 import {
@@ -26,13 +26,14 @@ import {
   TransactionEndedError,
 } from "./errors.js";
 import { newUuid } from "./ids.js";
-import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS, RawJson } from "./json.js";
+import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS } from "./json.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
 import type { CallOptions, NamespaceOption } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { unhandledRejections } from "./platform.js";
 import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
+import { TransactionCatalog } from "./transaction_catalog.js";
 import { isLockTimeout, openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
 import { WatchedPromise } from "./watched_promise.js";
@@ -55,8 +56,7 @@ export class TransactionAttempt {
   readonly core: ClientCore;
   readonly #options: CallOptions;
   readonly #buffer = new TransactionBuffer();
-  readonly #models = new Map<string, Promise<string>>();
-  readonly #schemas = new Map<string, CollectionSchema | null>();
+  readonly #catalog: TransactionCatalog;
   readonly #running = new Set<Promise<unknown>>();
   /** Writes and statements whose outcome the application has not handled. */
   readonly #unhandled = new Set<Promise<unknown>>();
@@ -78,6 +78,7 @@ export class TransactionAttempt {
     this.#reservation = reservation;
     this.core = core;
     this.#options = signal === undefined ? {} : { signal };
+    this.#catalog = new TransactionCatalog(core, this.#options);
   }
 
   /** Whether the attempt accepts reads and writes. */
@@ -132,7 +133,8 @@ export class TransactionAttempt {
     return this.#runStatement(async () => {
       const { kind, keys } = request;
       const body = keys.length === 0 ? request.body : requestBody(request, (await this.#keys(collection, keys)).locate);
-      const encoded = `"${kind}":${encodeStrict(body, this.core.options.formats)}`;
+      const model = body["upsert"] === true ? this.#catalog.newModel(collection) : undefined;
+      const encoded = `"${kind}":${encodeStrict(model === undefined ? body : { ...body, model }, this.core.options.formats)}`;
       return new Statement(this.core, "", encoded, { ...this.#options, namespace: collection.namespace });
     });
   }
@@ -198,6 +200,13 @@ export class TransactionAttempt {
     });
   }
 
+  /** Lets the next write create a missing collection for edges. If the lookup fails, that write reports it. */
+  expectEdges(collection: CollectionRef): void {
+    this.#lastWrite = this.#after(this.#allCalls, () =>
+      this.#catalog.preferGraph(collection, (model) => this.#buffer.changeModel(collection, model)),
+    ).catch(() => undefined);
+  }
+
   /** Buffers a put. */
   put(
     collection: CollectionRef,
@@ -228,7 +237,7 @@ export class TransactionAttempt {
       const isFree = fetched !== undefined && !(await this.#isTaken(keys.locate(fetched.key)));
       const explicitKey =
         (isFree ? fetched.key : splitKey(system, keys).key) ??
-        (await this.#primaryKey(collection, document)) ??
+        (await this.#catalog.primaryKey(collection, document)) ??
         (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
@@ -283,8 +292,10 @@ export class TransactionAttempt {
       let count = 0;
       for (const address of keys.map((key) => locate(key))) {
         await this.#requireVersion(address, ifMatch);
-        count += this.#buffer.document(address) === null ? 0 : 1;
-        this.#buffer.delete(address);
+        if (this.#buffer.document(address) !== null) {
+          count++;
+          this.#buffer.delete(address);
+        }
       }
       return count;
     });
@@ -310,7 +321,7 @@ export class TransactionAttempt {
       await this.#commit(operations);
     } catch (error) {
       this.#commitError = error;
-      this.#forgetModels(error);
+      this.#catalog.recordError(error);
       throw error;
     }
   }
@@ -344,6 +355,9 @@ export class TransactionAttempt {
     }
     if (this.#conflict !== undefined) {
       return this.#conflict;
+    }
+    if (error instanceof ModelMismatchError && (await this.#catalog.isStale())) {
+      return error;
     }
     if (isLockTimeout(error) || (this.#readOnly && error instanceof ApiError && error.code === "snapshot_lost")) {
       return error;
@@ -474,7 +488,7 @@ export class TransactionAttempt {
       () => this.#running.delete(call),
       (error: unknown) => {
         this.#running.delete(call);
-        this.#forgetModels(error);
+        this.#catalog.recordError(error);
       },
     );
     this.#allCalls = this.#allCalls.then(() => ended);
@@ -493,35 +507,16 @@ export class TransactionAttempt {
     return call;
   }
 
-  #forgetModels(error: unknown): void {
-    if (error instanceof ModelMismatchError) {
-      // A collection may have been recreated with another model than the cached one.
-      this.core.models.clear();
-    }
-  }
-
-  async #keys({ model, namespace, name }: CollectionRef, input: readonly DocumentKey[]): Promise<KeyContext> {
-    let found = model ?? this.#models.get(`${namespace}/${name}`);
-    if (found === undefined) {
-      found = findModel(this.core, namespace, name, this.#options);
-      this.#models.set(`${namespace}/${name}`, found);
-    }
+  async #keys(collection: CollectionRef, input: readonly DocumentKey[]): Promise<KeyContext> {
+    const { namespace, name } = collection;
+    const model = await this.#catalog.model(collection);
     const { formats, fetchedKeys } = this.core.options;
-    return withRowKeys(this.core, { model: await found, namespace, name }, input, this.#options, (locate) => ({
+    return withRowKeys(this.core, { model, namespace, name }, input, this.#options, (locate) => ({
       collection: name,
       locate,
       formats,
       fetchedKeys,
     }));
-  }
-
-  async #primaryKey({ namespace, name }: CollectionRef, document: string): Promise<string | null> {
-    let schema = this.#schemas.get(`${namespace}/${name}`);
-    if (schema === undefined) {
-      schema = await primaryKeySchema(this.core, { namespace, name }, this.#options);
-      this.#schemas.set(`${namespace}/${name}`, schema);
-    }
-    return schema === null ? null : primaryKeyOf(new RawJson(document), schema);
   }
 
   /** Encodes at once, since the caller may change the object afterwards, and takes the system attributes out. */

@@ -1,11 +1,11 @@
 /** The read set and write set of a transaction: its steps, and the net write of each entity. It does no I/O. */
 
-import type { Address } from "./addresses.js";
+import type { Address, CollectionRef } from "./addresses.js";
 import { apiError } from "./error_classes.js";
 import { type ApiError, formatCount } from "./errors.js";
 import { utf8Length } from "./json.js";
 import { applyPatch, composePatches } from "./merge_patch.js";
-import type { Urn } from "./urn.js";
+import { Urn } from "./urn.js";
 
 const WRITES_MAX = 10_000;
 const BYTES_MAX = 8 * 1024 * 1024;
@@ -103,6 +103,20 @@ export class TransactionBuffer {
       // If the version has changed the commit fails, so rounded numbers are never written.
       this.#reads.set(String(read.urn), first.version === read.version ? read : { ...first, isRounded: false });
     }
+  }
+
+  /** Moves the reads of a missing collection to another model. Returns false if a write has already fixed its model. */
+  changeModel({ namespace, name }: CollectionRef, model: string): boolean {
+    const isWithin = ({ urn }: Read | Write): boolean => urn.namespace === namespace && urn.collection === name;
+    const writes = [...this.#writes.values()].filter(isWithin);
+    if (writes.some(({ urn }) => urn.model !== model)) {
+      return false;
+    }
+    for (const read of [...this.#reads.values()].filter(isWithin)) {
+      this.#reads.delete(String(read.urn));
+      this.recordRead({ ...read, urn: new Urn(model, namespace, name, read.urn.uuid) });
+    }
+    return true;
   }
 
   /** Adds all writes of a statement, or throws TooLargeError. */

@@ -48,6 +48,8 @@ test("other targets and options are refused without showing a password", () => {
     ["http://a/x,http://b/y"],
     ["http://a/x", { namespace: "y" }],
     ["http://u:secret@a", { token: "t" }],
+    ["https://a", { tls: {} }],
+    ["http://a", { poolSize: 1 }],
     ["http://a", { decimals: "text" }],
   ]) {
     assert.throws(
@@ -127,6 +129,26 @@ for (const [place, within] of [
     ]);
   });
 
+  live(`edges create a graph collection, ${place} a transaction`, async (db) => {
+    const edge = { _from: "cities/a", _to: "cities/b" };
+    const writes = {
+      insert: (roads) => roads.insert(edge),
+      many: (roads) => roads.putMany([edge, ["a", edge]]),
+      upsert: (roads) => roads.update("a", { setOnInsert: edge, inc: { n: 1 } }, { upsert: true }),
+      checked: (roads) =>
+        Promise.all([roads.get("b"), roads.count(), roads.delete("c")]).then(() => roads.put("b", edge)),
+    };
+    await db.collection("cities").putMany({ a: {}, b: {} });
+    await within(db, (scope) => scope.collection("mixed").putMany([edge, {}, edge]));
+    for (const [name, write] of Object.entries(writes)) {
+      await Promise.all([1, 2, 3].map(() => within(db, (scope) => write(scope.collection(name)))));
+      assert.deepEqual(await db.collection(name).graphTraverse("cities/a"), ["cities/b"]);
+      await within(db, (scope) => write(scope.collection("mixed")));
+    }
+    await within(db, (scope) => scope.collection("mixed").insert({ _from: "/old path/", _to: "/new/" }));
+    assert.equal((await db.admin.getCollection("mixed")).model, "document");
+  });
+
   live(`rows get their primary keys, ${place} a transaction`, async (db) => {
     await db.admin.createNamespace(db.namespace);
     await db.admin.createCollection("rows", "relational");
@@ -185,16 +207,20 @@ live("createIndex can run at every start of several processes", async (db) => {
   await users.insert({ email: "a" });
   await assert.rejects(users.insert({ email: "a" }), { name: "UniqueViolationError" });
   assert.equal((await users.createIndex(["tags[*]", "n"])).state, "ready");
+  assert.deepEqual((await users.createIndex("-at")).fields, ["at"]);
 });
 
 live("edges keep their ends", async (db) => {
   await db.collection("cities").putMany({ a: {}, b: {} });
-  await db.admin.createCollection("roads", "graph");
   const roads = db.collection("roads");
+  await roads.createIndex("_from");
   const { key, rev } = await roads.insert({ _from: "cities/a", _to: "cities/b" });
   const edge = { _key: key, _rev: rev, _from: "cities/a", _to: "cities/b" };
   assert.deepEqual([await roads.get(key), await roads.findOne()], [edge, edge]);
-  assert.deepEqual(await roads.graphTraverse("cities/a"), ["cities/b"]);
+  assert.deepEqual(await roads.graphTraverse("cities/b", { maxDepth: 1, direction: "inbound" }), ["cities/a"]);
+  await assert.rejects(roads.graphTraverse("cities/a", 1), /options/);
+  const path = { nodes: ["cities/a", "cities/b"], edges: [`roads/${key}`], weight: 1 };
+  assert.deepEqual(await roads.graphPaths("cities/a", "cities/b"), [path]);
 });
 
 live("a view has its own namespace in every call", async (db) => {
@@ -210,4 +236,17 @@ live("a view has its own namespace in every call", async (db) => {
     /nested/,
   );
   assert.throws(() => db.withOptions({ namespace: undefined }), /namespace/);
+  await db.close();
+  await assert.rejects(other.collection("users").count(), { name: "ClientClosedError" });
+});
+
+live("a vector search returns whole documents, nearest first", async (db) => {
+  const items = db.collection("items");
+  await items.putMany(Array.from({ length: 400 }, (_, n) => ({ n, embedding: [n, 0.1] })));
+  const hits = await items.vectorSearch([0, 0], { k: 300, metric: "l2", filter: { n: { $gte: 50 } } });
+  const expected = await items.find({ n: { $gte: 50 } }, { sort: "n", limit: 300 });
+  assert.deepEqual(
+    hits.map(({ key, doc }) => [key, doc]),
+    expected.map((doc) => [doc._key, doc]),
+  );
 });

@@ -41,6 +41,20 @@ await db.collection("any").put("a", category);
 await db.collection("any").updateWhere({ "a.b": { $gt: 1 } }, { set: { c: at } });
 test.extend<Fixtures>(fixtures)("a", ({ db }) => db.nextValue("a"));
 
+const Cart = z.object({
+  at: Order.shape.at,
+  open: z.boolean().default(true),
+  lines: z.array(z.object({ n: z.int().default(1) })),
+});
+const carts = db.collection("carts", Cart);
+const annotated: DocumentCollection<z.output<typeof Cart>> = carts;
+await carts.putMany([{ at, lines: [{}] }, ...(await annotated.find())]);
+await db.transaction((tx) => tx.collection(carts).insert({ at, lines: [] }));
+// @ts-expect-error: no default
+await carts.insert({ lines: [] });
+// @ts-expect-error: the stored form of a codec
+await carts.insert({ at: 1, lines: [] });
+
 // @ts-expect-error: unknown field
 await orders.insert({ ...order, typo: 1 });
 // @ts-expect-error: unknown field

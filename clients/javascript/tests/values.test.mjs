@@ -95,6 +95,30 @@ live("rewriting a document keeps the digits that its type cannot hold", async (d
   assert.equal(await dated.count({ at: new Date(0) }), 1);
 });
 
+live("rewriting a document keeps the fields that its schema does not declare", async (db) => {
+  const line = { price: 150, extra: { id: 2n ** 60n } };
+  const stored = { n: 0, extra: [null], embedding: [1], one: line, list: [line], named: { a: line } };
+  const Line = z.object({ price: cents });
+  const Bare = z.object({ price: z.int() });
+  const Base = z.object({ n: z.int() });
+  const plain = db.collection("c");
+  for (const type of [
+    Base.extend({ one: Line.readonly(), list: z.array(Line), named: z.record(z.string(), Line) }),
+    Base.extend({ one: z.union([Base, Line]), list: z.set(Line), named: z.map(z.string(), Line) }),
+    Base.extend({ one: z.union([z.object({}), Line]) }).and(z.object({ list: z.tuple([z.lazy(() => Line)]) })),
+    z.union([Line, Base.extend({ _key: z.string().optional(), one: Line })]),
+    { "~standard": Base.extend({ one: Bare, list: z.array(Bare) })["~standard"] },
+  ]) {
+    await plain.put("a", stored);
+    const c = db.collection("c", type);
+    await c.put("a", { ...structuredClone(await c.get("a")), n: 1 });
+    await c.putMany((await c.vectorSearch([1], { filter: {} })).map(({ doc }) => doc));
+    const { rev } = await c.put("a", await c.findOne());
+    assert.deepEqual(await plain.get("a"), { ...stored, n: 1, _key: "a", _rev: rev });
+  }
+  await assert.rejects(db.collection("c", Base.strict()).put("a", await plain.get("a")), /extra/);
+});
+
 const Order = z.object({
   at: epoch,
   state: z.enum(["open", "paid"]).default("open"),
@@ -203,7 +227,7 @@ live("conversions that would change or misorder a value are refused", async (db)
 live("a range leaves the strings of older clients alone", async (db) => {
   const c = db.collection("c");
   await c.putMany({ old: { took: "P2D" }, new: { took: duration(1e9) } });
-  assert.equal(await c.updateWhere({ took: { $not: { $gte: duration(60e9) } } }, { set: { short: true } }), 1);
+  await assert.rejects(c.deleteWhere({ took: { $not: { $gte: duration(60e9) } } }), { errorNum: 1561 });
   assert.equal(await c.deleteWhere({ took: { $lt: duration(60e9) } }), 1);
   assert.deepEqual(keysOf(await c.find()), ["old"]);
 });

@@ -9,14 +9,14 @@ import type { Document } from "../entities.js";
 import type { ClientOptions, ResolvedOptions, WriteOptions } from "../options.js";
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams, type ScriptOptions } from "../queries.js";
 import { RowIterator } from "../row_iterator.js";
-import type { Schema, TypeOption } from "../schema.js";
+import type { TypeOption } from "../schema.js";
 import { runTransaction, type RunTransactionOptions } from "../transaction.js";
 import { bindOptions, checkName, checkOptionNames, checkTimeout, invalidArgument } from "../validation.js";
 import { DatabaseTransaction } from "./database_transaction.js";
 import { DocumentCodec } from "./document_codec.js";
 import { DocumentCollection, openFeed } from "./document_collection.js";
 import { fetchRows } from "./rows.js";
-import type { RowOptions, Rows, StoredDocument } from "./types.js";
+import type { DocumentSchema, RowOptions, Rows, StoredDocument, WithDefaults } from "./types.js";
 
 /** Options of `withOptions`. */
 export type DatabaseOptions = Pick<ClientOptions, "namespace" | "timeout" | "consistency" | "maxLagMs">;
@@ -59,7 +59,10 @@ export class Database {
    * @param type A synchronous Standard Schema that checks whole documents, on reads and writes. One of zod 4 also
    * converts dates, bigints and its codecs in filters and updates, and refuses unknown fields there.
    */
-  collection<T extends object = Document>(name: string, type?: Schema<T>): DocumentCollection<T> {
+  collection<T extends object = Document, Input = unknown>(
+    name: string,
+    type?: DocumentSchema<T, Input>,
+  ): DocumentCollection<T, WithDefaults<T, Input>> {
     return new DocumentCollection(this.#core, this.client.collection(name), new DocumentCodec(type));
   }
 

@@ -10,17 +10,18 @@ import { DocumentCollection } from "./document_collection.js";
 import { DocumentOperations } from "./document_operations.js";
 import { transactionStore } from "./document_store.js";
 import { fetchRows } from "./rows.js";
-import type { DocumentWrite, Rows } from "./types.js";
+import type { DocumentSchema, DocumentWrite, Rows, WithDefaults } from "./types.js";
 
 /** The limits that a transaction sets for all its calls, which therefore do not take them. */
 export type NoCallOptions = Partial<Record<"signal" | "timeout", never>>;
 
 /** A collection within a transaction. Revisions are assigned at the commit, so a write returns only its key. */
-export type TransactionDocuments<T extends object = Document> = DocumentOperations<
+export type TransactionDocuments<T extends object = Document, New = T> = DocumentOperations<
   T,
   NoCallOptions,
   NoCallOptions,
-  Pick<DocumentWrite, "key">
+  Pick<DocumentWrite, "key">,
+  New
 >;
 
 /** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
@@ -35,9 +36,12 @@ export class DatabaseTransaction {
   }
 
   /** Use a collection of the database within this transaction, with its type and namespace. */
-  collection<T extends object>(collection: DocumentCollection<T>): TransactionDocuments<T>;
+  collection<T extends object, New = T>(collection: DocumentCollection<T, New>): TransactionDocuments<T, New>;
   /** Use a collection within this transaction, like `Database.collection`. */
-  collection<T extends object = Document>(name: string, type?: Schema<T>): TransactionDocuments<T>;
+  collection<T extends object = Document, Input = unknown>(
+    name: string,
+    type?: DocumentSchema<T, Input>,
+  ): TransactionDocuments<T, WithDefaults<T, Input>>;
   collection<T extends object>(source: string | DocumentCollection<T>, type?: Schema<T>): TransactionDocuments<T> {
     const { core } = this.#attempt;
     const { name, namespace, codec } =

@@ -1,6 +1,6 @@
 /** Converts between an application's documents and stored ones, with or without a schema. */
 
-import type { DocumentKey } from "../addresses.js";
+import { type DocumentKey, isUrn } from "../addresses.js";
 import type { Document } from "../entities.js";
 import { ConfigurationError, EncodingError } from "../errors.js";
 import { sortPaths } from "../filters.js";
@@ -11,7 +11,8 @@ import { isObject } from "../shapes.js";
 import { storedFields } from "../system_attributes.js";
 import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js";
 import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
-import { encodeConditions, encodePatch, encodeUpdate, negatedRanges, schemasAt } from "./operands.js";
+import { encodeConditions, encodePatch, encodeUpdate, schemasAt } from "./operands.js";
+import { keepUndeclared } from "./undeclared_fields.js";
 import { ANY, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
 const UPDATE_OPERATOR =
@@ -23,6 +24,7 @@ export interface EncodedDocument {
   /** Its own key, if it has one. */
   readonly key: DocumentKey | undefined;
   readonly body: RawJson;
+  readonly isEdge: boolean;
 }
 
 /** The conversions of one document type. Only the schemas of zod reveal their fields; others see whole documents. */
@@ -41,7 +43,8 @@ export class DocumentCodec {
     if (this.#schema === undefined) {
       return { ...identity, ...storedFields(stored) };
     }
-    const parsed = this.#parse(stored, `the document ${String(stored["_key"])}`) as object;
+    const declared = this.#parse(stored, `the document ${String(stored["_key"])}`);
+    const parsed = keepUndeclared([this.#root], withHiddenAttributes(storedFields(stored), stored), declared) as object;
     // Assigning keeps the class of a transformed value.
     return Object.assign(Object.getPrototypeOf(parsed) === Object.prototype ? { ...parsed } : parsed, identity);
   }
@@ -66,13 +69,15 @@ export class DocumentCodec {
     const isConverted = isCodec(this.#root) && Object.getPrototypeOf(document) !== Object.prototype;
     const given = fieldsOf(isConverted ? encodeField([this.#root], document, "") : document);
     refuseOperators(given, UPDATE_OPERATOR);
-    const fields = (isConverted ? given : encodeField([this.#root], storedFields(given), "")) as Document;
+    // In a new document an undeclared field is a mistake. One that was read may have it from another writer.
+    const wasRead = typeof given["_rev"] === "string";
+    const fields = (isConverted ? given : encodeField([this.#root], storedFields(given), "", wasRead)) as Document;
     const key = (document as Document)["_key"] ?? given["_key"] ?? given["_id"] ?? fields["_key"] ?? undefined;
     const json = encodeDocument(this.#root === ANY ? fields : storedFields(fields), LOSSLESS);
     if (this.#schema !== undefined) {
-      this.#checkReadable(parseStored(json), key);
+      this.#checkReadable(parseStored(json), key, wasRead);
     }
-    return { key: key as DocumentKey | undefined, body: new RawJson(json) };
+    return { key: key as DocumentKey | undefined, body: new RawJson(json), isEdge: isEdge(fields) };
   }
 
   /** Encodes a JSON Merge Patch. */
@@ -85,13 +90,6 @@ export class DocumentCodec {
   /** Encodes the operands of a filter. */
   filter(filter: unknown): Document {
     return (this.#root === ANY ? filter : encodeConditions([this.#root], filter)) as Document;
-  }
-
-  /** Like `filter`, but a negated range spares the strings that older clients stored for durations and decimals. */
-  writeFilter(filter: unknown): Document {
-    const encoded = this.filter(filter);
-    const strings = negatedRanges(encoded).map((path) => ({ [path]: { $gte: "" } }));
-    return strings.length === 0 ? encoded : { $and: [encoded], $nor: strings };
   }
 
   /** Encodes the operands of an update. */
@@ -114,13 +112,17 @@ export class DocumentCodec {
     this.checkPaths(isObject(fields) ? Object.keys(fields) : [fields].flat());
   }
 
-  #checkReadable(stored: Document, key: unknown): void {
+  #checkReadable(stored: Document, key: unknown, wasRead: boolean): void {
     const { value, issues } = this.#validate({ ...stored, _key: key ?? "new", _rev: "1" });
     const relevant = issues?.filter(({ path }) => !SYSTEM_ATTRIBUTES.includes(path?.[0] as string)) ?? [];
     if (relevant.length > 0) {
       throw schemaMismatch("the document", relevant);
     }
-    if (this.#root === ANY && issues === undefined && !isPreserved(keepPrecision(stored, value), stored)) {
+    if (this.#root !== ANY || issues !== undefined) {
+      return;
+    }
+    const declared = keepPrecision(stored, value);
+    if (!isPreserved(wasRead ? keepUndeclared([ANY], stored, declared) : declared, stored)) {
       throw new EncodingError("the schema would drop or change a field of the document: declare it, or use z.codec");
     }
   }
@@ -157,14 +159,20 @@ export class DocumentCodec {
     if (!isFields(stored) || !("_key" in stored)) {
       return revive(this.#root, stored);
     }
-    const hide = (fields: unknown): unknown => {
-      for (const name of SYSTEM_ATTRIBUTES) {
-        Object.defineProperty(fields, name, { value: stored[name] });
-      }
-      return fields;
-    };
-    return hide(revive(this.#root, hide(storedFields(stored))));
+    return withHiddenAttributes(revive(this.#root, withHiddenAttributes(storedFields(stored), stored)), stored);
   }
+}
+
+/** Whether these fields make a document an edge: `_from` and `_to`, each an id or a URN. */
+export function isEdge({ _from, _to }: Document): boolean {
+  return [_from, _to].every((end) => isUrn(end) || (typeof end === "string" && end.includes("/")));
+}
+
+function withHiddenAttributes(fields: unknown, stored: Document): unknown {
+  for (const name of SYSTEM_ATTRIBUTES) {
+    Object.defineProperty(fields, name, { value: stored[name] });
+  }
+  return fields;
 }
 
 /** A document that a transaction has created has no revision yet. */

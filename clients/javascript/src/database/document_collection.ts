@@ -3,12 +3,11 @@
 import type {
   CreateIndexOptions,
   GraphPathsOptions,
-  GraphTraverseOptions,
   QueryPointsOptions,
   VectorSearchOptions,
 } from "../_generated/methods.js";
-import type { GraphPath, Index, SeriesFound } from "../_generated/models.js";
-import { hasDefaultTimeout, omitUndefined } from "../calls.js";
+import type { Index, Model, SeriesFound } from "../_generated/models.js";
+import { hasDefaultTimeout, limitsOf, omitUndefined } from "../calls.js";
 import { ChangeFeed, type ChangeFeedOptions } from "../changes.js";
 import { type CollectionHandle, isMissingCollection } from "../collection.js";
 import type { ClientCore } from "../core.js";
@@ -21,14 +20,23 @@ import { bindOptions, TIMEOUT_MS_MAX } from "../validation.js";
 import type { DocumentCodec } from "./document_codec.js";
 import { DocumentOperations } from "./document_operations.js";
 import { directStore } from "./document_store.js";
-import type { DocumentMatch, DocumentWrite, FilterOption, IndexField, StoredDocument } from "./types.js";
+import type {
+  DocumentMatch,
+  DocumentPath,
+  DocumentWrite,
+  FilterOption,
+  IndexField,
+  StoredDocument,
+  TraversalOptions,
+} from "./types.js";
 
 /** A collection, from `db.collection("orders", Order)`. It holds no data and needs no closing. */
-export class DocumentCollection<T extends object = Document> extends DocumentOperations<
+export class DocumentCollection<T extends object = Document, New = T> extends DocumentOperations<
   T,
   ReadOptions,
   WriteOptions,
-  DocumentWrite
+  DocumentWrite,
+  New
 > {
   readonly #core: ClientCore;
   readonly #handle: CollectionHandle;
@@ -67,17 +75,19 @@ export class DocumentCollection<T extends object = Document> extends DocumentOpe
   }
 
   /**
-   * Create an index unless it exists, and return when queries can use it. A missing collection is created.
-   * Unless a `timeout` is set, the build may take a day.
+   * Create an index unless it exists, and return when queries can use it. A missing collection is created:
+   * for edges if `_from` or `_to` is indexed. Unless a `timeout` is set, the build may take a day.
    */
   async createIndex(
     fields: IndexField<T> | readonly IndexField<T>[],
     options: Omit<CreateIndexOptions, "namespace"> = {},
   ): Promise<Index> {
-    const all = (typeof fields === "string" ? [fields] : fields) as readonly string[];
+    const given = (typeof fields === "string" ? [fields] : fields) as readonly string[];
+    // An index serves both directions, so the "-at" of a sort means the field "at".
+    const all = given.map((field) => (hasExpressions(undefined, [field]) === true ? field : field.replace(/^-/, "")));
     const paths = all.filter((field) => hasExpressions(undefined, [field]) !== true);
     this.#codec.checkPaths([...paths, ...(options.stored ?? [])].map((path) => path.replaceAll("[*]", "")));
-    await this.#createIfMissing(options);
+    await this.#createIfMissing(all.includes("_from") || all.includes("_to") ? "graph" : "document", options);
     const limit = hasDefaultTimeout(this.#core, options) && { timeout: TIMEOUT_MS_MAX };
     return untilReady(this.#core, this.name, { ...options, ...limit, wait: options.wait ?? true }, () =>
       this.#handle.createIndex(all, { ...options, wait: false }),
@@ -91,23 +101,33 @@ export class DocumentCollection<T extends object = Document> extends DocumentOpe
   ): Promise<DocumentMatch<T>[]> {
     const codec = this.#codec;
     codec.checkPaths([options.attribute, options.textAttribute, ...(options.textAttributes ?? [])]);
-    const matches = await orEmpty(
-      this.#handle.vectorSearch(vector, { ...options, filter: codec.filter(options.filter) }),
-    );
-    return matches.map(({ key, uuid, score, doc }) => ({
-      key: key ?? uuid,
-      score,
-      doc: codec.decodePartial(doc) as StoredDocument<T>,
-    }));
+    const filter = codec.filter(options.filter);
+    const { timeoutMs, signal } = limitsOf(this.#core, options);
+    const deadline = this.#core.runtime.clock() + timeoutMs;
+    const matches = await orEmpty(this.#handle.vectorSearch(vector, { ...options, filter }));
+    if (matches.length === 0) {
+      return [];
+    }
+    // The search leaves the vectors out. A document may have changed since, so the filter is applied again.
+    const byKey = { _key: { $in: matches.map(({ doc }) => doc["_key"]) } };
+    const hasFilter = (filter instanceof Map ? filter.size : Object.keys({ ...filter }).length) > 0;
+    const found = await this.#handle.find(hasFilter ? { ...byKey, $and: [filter] } : byKey, {
+      ...(signal && { signal }),
+      timeout: Math.max(deadline - this.#core.runtime.clock(), 1),
+      consistency: "strong",
+      arrayMatching: options.arrayMatching,
+    });
+    const documents = new Map(found.map((stored) => [stored._key, stored]));
+    return matches.flatMap(({ score, doc }) => {
+      const stored = documents.get(doc["_key"] as string);
+      return stored === undefined ? [] : { key: stored._key, score, doc: codec.decode(stored) as StoredDocument<T> };
+    });
   }
 
   /** The ids of the documents that this collection's edges reach from `start`, an id such as `airports/JFK`. */
-  async graphTraverse(
-    start: string,
-    maxDepth?: number,
-    options: Omit<GraphTraverseOptions, "namespace"> = {},
-  ): Promise<string[]> {
-    return orEmpty(this.#handle.graphTraverse(start, maxDepth, { ids: true, ...options }));
+  async graphTraverse(start: string, options: TraversalOptions = {}): Promise<string[]> {
+    const { maxDepth, ...rest } = bindOptions(options, { ids: true });
+    return orEmpty(this.#handle.graphTraverse(start, maxDepth, rest));
   }
 
   /** The `k` shortest paths between two documents along this collection's edges. */
@@ -115,8 +135,13 @@ export class DocumentCollection<T extends object = Document> extends DocumentOpe
     start: string,
     target: string,
     options: Omit<GraphPathsOptions, "namespace" | "edgeType"> = {},
-  ): Promise<GraphPath[]> {
-    return orEmpty(this.#handle.graphPaths(start, target, options));
+  ): Promise<DocumentPath[]> {
+    const paths = await orEmpty(this.#handle.graphPaths(start, target, options));
+    return paths.map(({ nodes, edges, node_ids, edge_ids, weight }) => ({
+      nodes: node_ids ?? nodes,
+      edges: edge_ids ?? edges,
+      weight,
+    }));
   }
 
   /** Append points, as rows or columns, to time series, and return their number. */
@@ -132,7 +157,7 @@ export class DocumentCollection<T extends object = Document> extends DocumentOpe
     return orEmpty(this.#handle.queryPoints(options));
   }
 
-  async #createIfMissing({ signal, timeout }: CallOptions): Promise<void> {
+  async #createIfMissing(model: Model, { signal, timeout }: CallOptions): Promise<void> {
     const limits = omitUndefined({ signal, timeout });
     const handle = this.#handle;
     try {
@@ -144,7 +169,7 @@ export class DocumentCollection<T extends object = Document> extends DocumentOpe
       if (error instanceof NamespaceNotFoundError) {
         await handle.client.createNamespace(handle.namespace, limits).catch(ignoreExisting);
       }
-      await handle.create("document", limits).catch(ignoreExisting);
+      await handle.create(model, limits).catch(ignoreExisting);
     }
   }
 }

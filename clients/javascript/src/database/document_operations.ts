@@ -15,7 +15,7 @@ import { ConfigurationError } from "../errors.js";
 import type { Documents } from "../put_many.js";
 import { isObject } from "../shapes.js";
 import { invalidArgument } from "../validation.js";
-import type { DocumentCodec, EncodedDocument } from "./document_codec.js";
+import { type DocumentCodec, type EncodedDocument, isEdge } from "./document_codec.js";
 import type { DocumentStore } from "./document_store.js";
 import type { DocumentFilter, NewDocument, RevisionOption, StoredDocument, WithPositions } from "./types.js";
 
@@ -26,8 +26,9 @@ import type { DocumentFilter, NewDocument, RevisionOption, StoredDocument, WithP
  * @typeParam Read The options of every read.
  * @typeParam Write The options of every write.
  * @typeParam Written The result of `insert`, `put` and `patch`.
+ * @typeParam New The documents to write, which may lack fields that have a default.
  */
-export class DocumentOperations<T extends object, Read extends object, Write extends object, Written> {
+export class DocumentOperations<T extends object, Read extends object, Write extends object, Written, New = T> {
   /** The collection's name. */
   readonly name: string;
   readonly #store: DocumentStore<Written>;
@@ -60,13 +61,13 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
    *
    * @throws DuplicateKeyError if the key exists.
    */
-  insert(document: NewDocument<T>, options?: Write): Promise<Written> {
-    return this.#store.run(() => this.#store.insert(this.#codec.encode(document), options ?? {}));
+  insert(document: NewDocument<New>, options?: Write): Promise<Written> {
+    return this.#store.run(() => this.#store.insert(this.#encode(document), options ?? {}));
   }
 
   /** Create or replace the document under `key`, whatever its `_key` says. */
-  put(key: DocumentKey, document: NewDocument<T>, options?: Write & RevisionOption): Promise<Written> {
-    return this.#store.run(() => this.#store.put(key, this.#codec.encode(document).body, checkRevision(options)));
+  put(key: DocumentKey, document: NewDocument<New>, options?: Write & RevisionOption): Promise<Written> {
+    return this.#store.run(() => this.#store.put(key, this.#encode(document).body, checkRevision(options)));
   }
 
   /**
@@ -76,7 +77,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
    * @param options `timeout` applies to each batch.
    * @throws PutManyError if some documents were not written. Outside a transaction, the others stay written.
    */
-  putMany(documents: Documents<NewDocument<T>>, options?: Omit<Write, "idempotencyKey">): Promise<number> {
+  putMany(documents: Documents<NewDocument<New>>, options?: Omit<Write, "idempotencyKey">): Promise<number> {
     return this.#store.run(() => this.#store.putMany(documents, (item) => this.#encodeItem(item), options ?? {}));
   }
 
@@ -109,6 +110,8 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   ): Promise<StoredDocument<T>> {
     return this.#store.run(async () => {
       const encoded = checkRevision(this.#codec.update(changes));
+      const { set, setOnInsert, upsert } = { ...options, ...encoded } as DocumentUpdate<Document>;
+      this.#store.expectEdges(upsert === true && isEdge({ ...set, ...setOnInsert }));
       return this.#decode(await this.#store.handle.update(key, encoded, checkRevision(options)));
     });
   }
@@ -199,17 +202,23 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   /** Update all documents that match a non-empty filter, and return their number. */
   updateWhere(filter: DocumentFilter<T>, changes: UpdateOperators<WithPositions<T>>, options?: Write): Promise<number> {
     return this.#store.run(() =>
-      this.#store.handle.updateWhere(this.#codec.writeFilter(filter), this.#codec.update(changes), options),
+      this.#store.handle.updateWhere(this.#codec.filter(filter), this.#codec.update(changes), options),
     );
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
   deleteWhere(filter: DocumentFilter<T>, options?: Write): Promise<number> {
-    return this.#store.run(() => this.#store.handle.deleteWhere(this.#codec.writeFilter(filter), options));
+    return this.#store.run(() => this.#store.handle.deleteWhere(this.#codec.filter(filter), options));
   }
 
   #decode(stored: Document, { fields = null }: { readonly fields?: unknown } = {}): StoredDocument<T> {
     return (fields === null ? this.#codec.decode(stored) : this.#codec.decodePartial(stored)) as StoredDocument<T>;
+  }
+
+  #encode(document: object): EncodedDocument {
+    const encoded = this.#codec.encode(document);
+    this.#store.expectEdges(encoded.isEdge);
+    return encoded;
   }
 
   #encodeItem(item: unknown): EncodedDocument {
@@ -220,7 +229,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     if (item.length !== 2 || key === undefined) {
       throw new ConfigurationError("each putMany item must be a document or a [key, document] pair");
     }
-    return { key, body: this.#codec.encode(document).body };
+    return { ...this.#codec.encode(document), key };
   }
 }
 

@@ -27,6 +27,8 @@ export interface DocumentStore<W> {
   >;
   /** Starts a call at once, and reports what it throws as a rejection. */
   run<R>(call: () => Promise<R>): Promise<R>;
+  /** Says whether the next write has only edges, so that it creates a missing collection with the model `graph`. */
+  expectEdges(areEdges: boolean): void;
   getMany(keys: Iterable<DocumentKey>, options: object): Promise<(Document | null)[]>;
   iterate(filter: Document, options: ReadOptions): AsyncIterable<Document>;
   insert(document: EncodedDocument, options: object): Promise<W>;
@@ -42,6 +44,9 @@ export function directStore(core: ClientCore, handle: CollectionHandle): Documen
   return {
     handle,
     run: async (call) => call(),
+    expectEdges: (areEdges) => {
+      handle.expectEdges(areEdges);
+    },
     getMany: async (keys, options) => (await handle.batchGet(keys, options)).toArray(),
     async *iterate(filter, options) {
       const { isSnapshot } = core.options.read.withOverrides(checkOptionNames(options, READ_OPTIONS));
@@ -70,8 +75,10 @@ export function directStore(core: ClientCore, handle: CollectionHandle): Documen
     },
     put: async (key, body, options) => documentWrite(await handle.put(key, body, options)),
     async putMany(items, encode, options) {
+      let areEdges = true;
       const { written } = await handle.load(items, options, (item) => {
-        const { key, body } = encode(item);
+        const { key, body, isEdge } = encode(item);
+        handle.expectEdges((areEdges &&= isEdge));
         return key === undefined ? body : [key, body];
       });
       return written;
@@ -95,9 +102,15 @@ export function transactionStore(
   const written = async (key: DocumentKey, write: Promise<void>): Promise<{ key: string }> => ({
     key: (await Promise.all([write, attempt.keyOf(collection, key)]))[1],
   });
+  const expectEdges = (areEdges: boolean): void => {
+    if (areEdges) {
+      attempt.expectEdges(collection);
+    }
+  };
   return {
     handle,
     run: (call) => attempt.watch(call),
+    expectEdges,
     getMany: (keys, options) => handle.batchGet(keys, { ...options }),
     async *iterate(filter, options) {
       checkOptionNames(options, []);
@@ -122,6 +135,7 @@ export function transactionStore(
           documents.push(encode(item));
         }
       }
+      expectEdges(documents.length > 0 && documents.every(({ isEdge }) => isEdge));
       await Promise.all(
         documents.map(({ key, body }) =>
           key === undefined ? attempt.insert(collection, body, true) : handle.put(key, body),

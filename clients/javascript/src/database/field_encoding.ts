@@ -8,14 +8,19 @@ import { EncodingError, ThemisError } from "../errors.js";
 import { isDecimal, parseExactly } from "../exact_number.js";
 import { LOSSLESS } from "../formats.js";
 import { decodeJson, encodeDocument } from "../json.js";
+import { schemaMismatch } from "../schema.js";
 import { finerInstant } from "../time_values.js";
 import { typeTag } from "../validation.js";
 import { isFields, keepPrecision, mapFields, revive, roundedNumbers } from "./field_decoding.js";
 import { fieldOf, memberOf, optionsFor, unwrap, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
-/** Encodes a value by each of the schemas that its field may have. Those that take it must agree. */
-export function encodeField(schemas: readonly ZodSchema[], value: unknown, path: string): unknown {
-  const [first, ...others] = encodings(schemas, value, path);
+/**
+ * Encodes a value by each of the schemas that its field may have. Those that take it must agree.
+ *
+ * With `isLoose`, undeclared fields are kept instead of refused.
+ */
+export function encodeField(schemas: readonly ZodSchema[], value: unknown, path: string, isLoose = false): unknown {
+  const [first, ...others] = encodings(schemas, value, path, (schema) => encode(schema, value, path, isLoose));
   if (others.some((other) => other !== first && jsonOf(other) !== jsonOf(first))) {
     throw new EncodingError(`the members of a union store ${path} in different forms: give them the same codec`);
   }
@@ -49,11 +54,16 @@ function jsonOf(value: unknown): string {
 }
 
 /** The results of the schemas that take the value. Throws if none does. */
-function encodings(schemas: readonly ZodSchema[], value: unknown, path: string): unknown[] {
+function encodings(
+  schemas: readonly ZodSchema[],
+  value: unknown,
+  path: string,
+  by: (schema: ZodSchema) => unknown,
+): unknown[] {
   let failure: ThemisError | undefined;
   const results = schemas.flatMap((schema) => {
     try {
-      return [encode(schema, value, path)];
+      return [by(schema)];
     } catch (error) {
       if (!(error instanceof ThemisError)) {
         throw error;
@@ -68,7 +78,7 @@ function encodings(schemas: readonly ZodSchema[], value: unknown, path: string):
   return results;
 }
 
-function encode(outer: ZodSchema, value: unknown, path: string): unknown {
+function encode(outer: ZodSchema, value: unknown, path: string, isLoose = false): unknown {
   const schema = unwrap(outer);
   const { def } = schema._zod;
   if (value === undefined || (value === null && (def.type !== "pipe" || def.out.safeParse(null).error !== undefined))) {
@@ -80,9 +90,11 @@ function encode(outer: ZodSchema, value: unknown, path: string): unknown {
   const member = (item: unknown, name: string): unknown => {
     const [known, at] = [memberOf(schema, name), childPath(path, name)];
     if (known !== undefined) {
-      return encode(known, item, at);
+      return encode(known, item, at, isLoose);
     }
-    return item === undefined ? item : encodeField(fieldOf(variantsOf(schema, value), name, at), item, at);
+    const variants = variantsOf(schema, value);
+    const isKept = isLoose && variants.every((variant) => memberOf(variant, name) === undefined);
+    return item === undefined || isKept ? item : encodeField(fieldOf(variants, name, at), item, at, isLoose);
   };
   switch (def.type) {
     case "string":
@@ -91,9 +103,9 @@ function encode(outer: ZodSchema, value: unknown, path: string): unknown {
     case "pipe":
       return def.reverseTransform === undefined ? encodeOneWay(schema, value, path) : reverse(schema, value, path);
     case "union":
-      return encodings(optionsFor(def, value), value, path)[0];
+      return encodeUnion(optionsFor(def, value), value, path, isLoose);
     case "intersection":
-      return isFields(value) ? mapFields(value, member) : encode(def.left, value, path);
+      return isFields(value) ? mapFields(value, member) : encode(def.left, value, path, isLoose);
     case "object":
       return mapFields(withDefaults(def.shape, value as Record<string, unknown>), member);
     case "record":
@@ -101,13 +113,25 @@ function encode(outer: ZodSchema, value: unknown, path: string): unknown {
     case "map":
       return mapFields(Object.fromEntries(value as Map<string, unknown>), member);
     case "array":
-      return (value as unknown[]).map((item) => encode(def.element, item, path));
+      return (value as unknown[]).map((item) => encode(def.element, item, path, isLoose));
     case "tuple":
     case "set":
       return Array.from(value as Iterable<unknown>, (item, at) => member(item, String(at)));
     default:
       return value;
   }
+}
+
+function encodeUnion(options: readonly ZodSchema[], value: unknown, path: string, isLoose: boolean): unknown {
+  return encodings(options, value, path, (option) => {
+    const encoded = encode(option, value, path, isLoose);
+    // Field names no longer tell the options apart, so choose as a read does.
+    const issues = isLoose && options.length > 1 ? readBack(option, encoded).error?.issues : undefined;
+    if (issues?.some((issue) => !["_key", "_rev", "_id"].includes(issue.path[0] as string)) === true) {
+      throw schemaMismatch(path || "the document", issues);
+    }
+    return encoded;
+  })[0];
 }
 
 function hasType({ _zod: { def, values, bag } }: ZodSchema, value: unknown): boolean {

@@ -1,7 +1,6 @@
 /** Checks the paths of filters, sorts, updates and patches against a zod schema, and encodes their values by it. */
 
 import { ConfigurationError, EncodingError } from "../errors.js";
-import { isDecimal } from "../exact_number.js";
 import { isDuration } from "../time_values.js";
 import { typeTag } from "../validation.js";
 import { isFields, mapFields } from "./field_decoding.js";
@@ -77,20 +76,6 @@ function checkOrder(value: unknown, encoded: unknown, path: string): unknown {
     }
   }
   return encoded;
-}
-
-/** The fields that a filter compares with a duration or a decimal in a negated range, which matches every string. */
-export function negatedRanges(filter: unknown, path = "", isNegated = false): string[] {
-  if (Array.isArray(filter)) {
-    return filter.flatMap((item) => negatedRanges(item, path, isNegated));
-  }
-  return Object.entries(isFields(filter) ? filter : {}).flatMap(([name, operand]) => {
-    if (/^\$[gl]te?$/.test(name)) {
-      return isNegated && (isDuration(operand) || isDecimal(operand)) ? [path] : [];
-    }
-    const at = name.startsWith("$") ? path : childPath(path, name);
-    return negatedRanges(operand, at, isNegated !== (name === "$not" || name === "$nor"));
-  });
 }
 
 /** Encodes the operators of an update. */

@@ -1,5 +1,6 @@
 /** The types of the arguments and results of `Database` and its collections. */
 
+import type { GraphTraverseOptions } from "../_generated/methods.js";
 import type {
   AtomicValue,
   FieldPath,
@@ -10,7 +11,7 @@ import type {
 } from "../document_types.js";
 import type { Document, Version } from "../entities.js";
 import type { QueryOptions, QueryResult } from "../queries.js";
-import type { TypeOption } from "../schema.js";
+import type { Schema, TypeOption } from "../schema.js";
 
 /** A document as reads return it: a plain value with its `_key` and `_rev`. */
 export type StoredDocument<T = Document> = T & Pick<SystemAttributes, "_key" | "_rev">;
@@ -19,6 +20,25 @@ export type StoredDocument<T = Document> = T & Pick<SystemAttributes, "_key" | "
 export type NewDocument<T> =
   | UntypedInput<T>
   | ({ [K in keyof T as Exclude<K, "_key" | "_rev">]: T[K] } & Partial<Record<"_key" | "_rev", string | undefined>>);
+
+/** A schema together with the type of its input. */
+export type DocumentSchema<T, Input> = Schema<T> &
+  Record<"~standard", Partial<Record<"types", Record<"input", Input> | undefined>>>;
+
+/** A type whose fields are optional where those of a schema's input are, because they have a default. */
+export type WithDefaults<T, Input> = unknown extends Input
+  ? T
+  : [T, Input] extends [Input, T]
+    ? T
+    : T extends Exclude<AtomicValue, readonly unknown[]>
+      ? T
+      : T extends readonly (infer E)[]
+        ? number extends T["length"]
+          ? WithDefaults<E, Extract<Input, readonly unknown[]>[number]>[] | T
+          : T
+        : keyof T extends keyof NonNullable<Input>
+          ? T | { [K in keyof NonNullable<Input>]: WithDefaults<T[K & keyof T], NonNullable<Input>[K]> }
+          : T;
 
 /** A type in which paths may name a position of an array, as in `lines.0.sku`. */
 export type WithPositions<T> = unknown extends T
@@ -64,8 +84,24 @@ export interface DocumentMatch<T = Document> {
   readonly key: string;
   /** Its similarity to the query vector. */
   readonly score: number;
-  /** The document, without its vector. */
+  /** The document, as `get` returns it. */
   readonly doc: StoredDocument<T>;
+}
+
+/** Options of `graphTraverse`. */
+export interface TraversalOptions extends Omit<GraphTraverseOptions, "namespace" | "ids"> {
+  /** The maximum depth in edges. Default: 3. */
+  readonly maxDepth?: number;
+}
+
+/** A result of `graphPaths`. */
+export interface DocumentPath {
+  /** The ids of its documents, such as `airports/JFK`, from the start to the target. */
+  readonly nodes: readonly string[];
+  /** The ids of the edges between them. */
+  readonly edges: readonly string[];
+  /** The total weight of the edges; without the option `weight`, their number. */
+  readonly weight: number;
 }
 
 /** Options of `Database.query`. `type` parses each row. */
