@@ -9,9 +9,11 @@ const live = liveTests();
 /** Loses the response to every other query. */
 class LossyTransport extends FetchTransport {
   #queries = 0;
+  hasTopology = false;
 
   async send(request, options) {
     const response = await super.send(request, options);
+    this.hasTopology ||= request.target.endsWith("/topology") && response.status === 200;
     if (request.target === "/query/aql" && ++this.#queries % 2 === 1) {
       throw new TransportFailure("lost", "the response was lost", { sent: true });
     }
@@ -19,19 +21,24 @@ class LossyTransport extends FetchTransport {
   }
 }
 
+const lossy = new LossyTransport();
 live(
   "a query whose response is lost writes once",
   async (db) => {
     const rows = db.collection("rows");
     await rows.put("a", { n: 0 });
     // Retries need the topology, for which the first call waits only briefly.
+    while (!lossy.hasTopology) {
+      await rows.get("a");
+    }
+    // Reading it must not switch them off.
     await db.client.topology();
     for (const expected of [1, 2]) {
       await db.query("FOR r IN rows UPDATE r WITH {n: r.n + 1} IN rows");
       assert.equal((await rows.get("a")).n, expected);
     }
   },
-  { transport: new LossyTransport() },
+  { transport: lossy },
 );
 
 /** Closes a cursor before its second page, as long as `losses` remain. */
