@@ -36,7 +36,8 @@ public final class ClusterFlows {
             reply -> {
               Topology found = reply.decoded(Topology.class);
               try {
-                core.router.install(new TopologyView(found, null), reply.endpoint());
+                core.router.install(
+                    TopologyView.unpacked(found, core.router.view()), reply.endpoint());
               } catch (IllegalArgumentException e) {
                 throw reply.malformed("the topology is invalid: " + e.getMessage());
               }

@@ -186,8 +186,7 @@ public final class QueryFlows {
   /** Whether a query that writes is retried. */
   static boolean mayResend(Core core, Call call) {
     TopologyView view = core.router.view();
-    // Release 0.3, whose token table has no ID, ignores the key.
-    boolean honorsKey = view != null && view.tableId() != null;
+    boolean honorsKey = view != null && view.honorsQueryKeys();
     return core.retriesQueries && call.headers.containsKey(Headers.IDEMPOTENCY_KEY) && honorsKey;
   }
 
