@@ -33,6 +33,7 @@ from themis_server.query.planner.steps import (
     Forced,
     Gather,
     GeoRange,
+    GraphAlgorithm,
     GraphSearch,
     IndexRange,
     Limit,
@@ -240,6 +241,10 @@ class _Explainer:
                 return self._gathered_rows, "rows of the fragment above, which runs on the data nodes"
             case Unnest(source=source):
                 return rows * _estimate_length(source), ""
+            case GraphAlgorithm():
+                edges = sum([self._count(along.collection) for along in step.edge_sources])
+                vertices = sum(map(self._count, step.vertex_collections)) or min(edges, max(edges / ARRAY_LENGTH, 2))
+                return rows * vertices, f"graph algorithm over {_plural(edges, 'edge')}, loaded once"
             case GraphSearch():
                 return rows * ARRAY_LENGTH, self._graph_note(step)
             case Filter(condition):
@@ -331,17 +336,18 @@ class _Explainer:
         how = f"using index {' and '.join(names)} for small searches" if names else "loaded once"
         if any(source.from_route or source.to_route for source in step.edge_sources):
             how += ", global index lookup in 1 shard per vertex"
-        pushed = self._pushdown_notes(step) if isinstance(step, Traversal) else ()
+        pushed = self._pushdown_notes(step)
         return "; ".join(dict.fromkeys([f"graph search over {_plural(edges, 'edge')}, {how}", *pushed]))
 
-    def _pushdown_notes(self, step: Traversal) -> Iterator[str]:
+    def _pushdown_notes(self, step: GraphSearch) -> Iterator[str]:
         for one in step.hop_filters:
             depth = "every depth" if one.depth is None else f"depth {one.depth}"
             if conditions := (*one.on_edge, *one.on_vertex):
                 yield f"at {depth} follows only {self._text(joined('&&', conditions))}"
             if one.targets is not None:
                 yield f"at {depth} follows only edges to the given vertices"
-        yield from [_lookup_note(lookup.within) for lookup in edge_lookups(step)]
+        if isinstance(step, Traversal):
+            yield from [_lookup_note(lookup.within) for lookup in edge_lookups(step)]
 
     def _describe(self, step: Step) -> tuple[str, str]:
         """Return a step's AQL keyword and the rest of its text."""
@@ -384,6 +390,9 @@ class _Explainer:
                 for source in step.edge_sources
             ]
         )
+        if isinstance(step, GraphAlgorithm):
+            sources = f" OPTIONS {{sources: {start}}}" if step.options.is_personalized else ""
+            return f"{names} IN {step.kind}({method} {edges}){sources}"
         if isinstance(step, PathSearch):
             depth = f"{low}..{high} " if step.kind == "K_PATHS" else ""
             return f"{names} IN {depth}{method} {step.kind} {start} TO {self._text(step.end)} {edges}"

@@ -31,9 +31,9 @@ from themis_server.query.planner.steps import (
     Block,
     Collect,
     Filter,
-    GraphSearch,
     IndexRange,
     Limit,
+    PathSearch,
     Scan,
     Sort,
     Step,
@@ -122,7 +122,7 @@ def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[
         for at, step in enumerate(steps):
             if isinstance(step, Traversal):
                 found += _edge_definitions(step, steps[at + 1 :])
-            elif isinstance(step, GraphSearch) and is_full_scan(step):
+            elif isinstance(step, PathSearch) and is_full_scan(step):
                 found += [(source.collection, (end,)) for source in step.edge_sources for end in EDGE_ENDPOINTS]
         yield from [(one.name, fields) for one, fields in found if one.id > 0 and not _exists(one, fields)]
 

@@ -35,6 +35,7 @@ from themis_server.query.optimizer.fragmentation import fragment_of, has_same_ex
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.optimizer.prefiltering import apply_prefilters
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
 from themis_server.query.parameterization import is_simple
@@ -276,6 +277,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     query = parse_script(statement.text) if statement.is_script else parse(statement.text)
     block = builder.block(query) if statement.is_from_plan else builder.plan(query, may_split=store.fragment_count > 1)
     parameters.check_all_used()
+    block = apply_prefilters(block)
     if statement.full_count:
         block = with_full_count(block)
     unoptimized = block = with_volatile_scans(block)

@@ -18,6 +18,7 @@ from themis_server.query.parser.operands import CURRENTS
 from themis_server.query.parser.precedence import ACCESS, PRECEDENCE, PREFIX, QUANTIFIED
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.tree import (
+    Algorithm,
     Array,
     Assign,
     Attribute,
@@ -250,7 +251,7 @@ def _query(node: Query, _: bool) -> Sequence[_Piece]:
         else:
             pieces.append(_Part(operation))
             index += 1
-        if isinstance(operation, (For, Traverse, Paths)):
+        if isinstance(operation, (For, Traverse, Paths, Algorithm)):
             pieces.append(1)
             loops += 1
     return (*pieces, -loops)
@@ -297,6 +298,13 @@ def _traverse(node: Traverse, _: bool) -> Sequence[_Piece]:
 def _paths(node: Paths, _: bool) -> Sequence[_Piece]:
     ends = (f"{node.kind} ", _Part(node.start), " TO ", _Part(node.end))
     return (*_direction(node), *ends, *_graph(node), *_clause("OPTIONS", node.options))
+
+
+def _algorithm(node: Algorithm, _: bool) -> Sequence[_Piece]:
+    direction = "" if node.direction is None else f"{node.direction} "
+    head = f"FOR {', '.join(map(_name, node.variables))} IN {node.kind}({direction}"
+    graph = _comma_separated(map(_Part, node.edges)) if node.graph is None else ("GRAPH ", _Part(node.graph))
+    return (head, *graph, ")", *_clause("OPTIONS", node.options))
 
 
 def _direction(node: Traverse | Paths) -> Sequence[_Piece]:
@@ -397,6 +405,7 @@ _WRITERS: Final[dict[type[Node], Callable[[Any, bool], Sequence[_Piece]]]] = {
     For: lambda node, _: _for(node, _name(node.variable)),
     Traverse: _traverse,
     Paths: _paths,
+    Algorithm: _algorithm,
     Edges: _edges,
     Filter: lambda node, _: ("FILTER ", _Part(node.condition)),
     Let: lambda node, _: _let(node, _name(node.variable)),

@@ -42,7 +42,7 @@ OPERATIONS: Final = (
         "`edges`. `edges` are collections of model graph; each may have its own direction. A path is not extended "
         "where the `PRUNE` condition is true. Options are `order` (`dfs`, `bfs`, `weighted`), `uniqueVertices` "
         "(`none`, `path`, `global`), `uniqueEdges` (`path`, `none`), `weightAttribute`, `defaultWeight`, "
-        "`edgeCollections` and `vertexCollections`.",
+        "`edgeCollections`, `vertexCollections` and `prefilter`.",
         Example(
             'FOR p, e, path IN 1..2 OUTBOUND "people/alice" knows RETURN [p._key, LENGTH(path.edges)]',
             '[["bob", 1], ["cem", 2]]',
@@ -60,10 +60,32 @@ OPERATIONS: Final = (
         "Finds paths between two vertices. `SHORTEST_PATH` returns one row per vertex of a shortest path. The others "
         "return one row per path: all shortest paths; all paths in order of `weight` (a `LIMIT` ends the search); or "
         "all paths of `low` to `high` edges. With `weightAttribute`, a path's length is the sum of that attribute "
-        "over its edges.",
+        "over its edges. All but `SHORTEST_PATH` take the option `prefilter`, with which the `ALL` and `NONE` filters "
+        "that follow define the graph to search.",
         Example(
             'FOR p IN OUTBOUND SHORTEST_PATH "people/alice" TO "people/cem" knows RETURN p._key',
             '["alice", "bob", "cem"]',
+        ),
+    ),
+    Operation(
+        "PAGERANK",
+        (
+            "FOR vertex[, score] IN PAGERANK([direction] GRAPH graph | edges, ...) "
+            "[OPTIONS {sources, damping, tolerance, maxIterations, weightAttribute, defaultWeight, vertexCollections}]",
+            "FOR vertex[, component] IN WEAK_COMPONENTS(GRAPH graph | edges, ...) [OPTIONS {vertexCollections}]",
+            "FOR vertex[, component] IN STRONG_COMPONENTS([direction] ...) [OPTIONS {vertexCollections}]",
+            "FOR vertex[, community] IN LABEL_PROPAGATION(...) "
+            "[OPTIONS {maxIterations, weightAttribute, defaultWeight, vertexCollections}]",
+        ),
+        "Runs an algorithm over a whole graph, and returns a row for each vertex. Scores add up to 1, and the highest "
+        "comes first. Components and communities are numbered from 0, and the largest comes first. The direction is "
+        "`OUTBOUND` by default. `sources` personalizes PageRank: it is a vertex or an array of them, and may use "
+        "variables. A walk follows an edge with the probability `damping` (0.85), and otherwise restarts. The "
+        "iteration ends when the scores change by at most `tolerance` (1e-8) in sum, or with a warning after "
+        "`maxIterations` (1000).",
+        Example(
+            "FOR p, score IN PAGERANK(knows) RETURN [p._key, ROUND(score * 100)]",
+            '[["cem", 47], ["bob", 34], ["alice", 18]]',
         ),
     ),
     Operation(

@@ -224,6 +224,17 @@ class Paths(Node, frozen=True):
     options: Expression | None = None
 
 
+class Algorithm(Node, frozen=True):
+    """`FOR vertex, value IN PAGERANK(direction GRAPH graph | edges)`, or another algorithm over a whole graph."""
+
+    kind: OneOf["PAGERANK", "WEAK_COMPONENTS", "STRONG_COMPONENTS", "LABEL_PROPAGATION"]
+    variables: tuple[str, ...]
+    direction: OneOf["OUTBOUND", "INBOUND", "ANY"] | None = None
+    graph: Expression | None = None
+    edges: tuple[Edges, ...] = ()
+    options: Expression | None = None
+
+
 class Filter(Node, frozen=True):
     """`FILTER condition`."""
 
@@ -330,8 +341,9 @@ class Upsert(Node, frozen=True):
 
 
 Operation = (
-    For | Traverse | Paths | Filter | Let | Sort | Limit | Collect | Window | Return | Insert | Update | Remove | Upsert
-)
+    For | Traverse | Paths | Algorithm | Filter | Let | Sort | Limit | Collect | Window | Return
+    | Insert | Update | Remove | Upsert
+)  # fmt: skip
 
 
 class Query(Node, frozen=True):

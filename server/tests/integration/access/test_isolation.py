@@ -54,6 +54,7 @@ def bridges(tenants: Tenants) -> None:
         "FOR v IN 0..1 INBOUND '{urn}' to_{namespace} RETURN v",
         "FOR v IN OUTBOUND SHORTEST_PATH '{start}' TO '{urn}' to_{namespace} RETURN v",
         "FOR p IN OUTBOUND K_SHORTEST_PATHS '{start}' TO '{urn}' to_{namespace} RETURN p.vertices",
+        "FOR v, score IN PAGERANK(to_{namespace}) RETURN [v, score]",
         _HEAVY + "FOR v IN OUTBOUND '{start}' to_{namespace} RETURN [n, v]",
     ],
 )

@@ -28,6 +28,10 @@ _COUNTS = (
     "FOR v IN OUTBOUND 'fans/hub' follows COLLECT WITH COUNT INTO n RETURN n",
     f"FOR v IN 1..3 ANY 'fans/f1' follows {_ONCE} COLLECT WITH COUNT INTO n RETURN n",
 )
+_ALGORITHMS = (
+    "FOR v, x IN PAGERANK(ANY follows) OPTIONS {weightAttribute: 'km'} LIMIT 10 RETURN [v._key, x]",
+    "FOR v, x IN STRONG_COMPONENTS(follows) COLLECT AGGREGATE n = MAX(x) RETURN n",
+)
 _NO_INDEX = {"optimizer": {"rules": ["-follow-by-index"]}}
 _turns = count()
 
@@ -80,3 +84,5 @@ def test_kept_edges_give_the_same_also_after_the_hub_has_changed(hub: Asking) ->
         assert _asked(hub, query)[0] == _asked(hub, query, cache=False)[0]
     for query in _COUNTS:
         assert _asked(hub, query)[0] == [_EDGES]
+    for query in _ALGORITHMS:
+        assert hub.rows(query) == hub.rows(query, options={"cache": False}) != []

@@ -38,7 +38,7 @@ def test_the_example_of_an_operation_gives_its_rows(operation: Operation) -> Non
 
 
 def test_every_operation_is_in_the_reference() -> None:
-    forms_of_for = {"OUTBOUND", "SHORTEST_PATH", "SEARCH"}
+    forms_of_for = {"OUTBOUND", "SHORTEST_PATH", "PAGERANK", "SEARCH"}
     assert [each.word for each in OPERATIONS if each.word not in forms_of_for] == list(keywords.OPERATIONS)
 
 

@@ -49,7 +49,7 @@ from themis_server.query.execution import (
 from themis_server.query.execution.numeric_strings import LazyCheck
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
-from themis_server.query.graph import edge_join, edge_lookups, search_operators
+from themis_server.query.graph import algorithm_operator, edge_join, edge_lookups, search_operators
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.steps import Block
@@ -97,6 +97,7 @@ _MODULES: Final = (
     row_batches,
     row_buffer,
     search_operators,
+    algorithm_operator,
     edge_join,
     edge_lookups,
     spellings,

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from themis_server.query.codegen.index_scans import emit_lookups
-from themis_server.query.codegen.projection import Projection
+from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.graph.edge_documents import EdgeProjection
 from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.optimizer.predicates import joined
-from themis_server.query.planner.analysis import hop_conditions
-from themis_server.query.planner.steps import EdgeLookup, GraphSearch, PathSearch, Traversal
+from themis_server.query.planner.analysis import hop_conditions, hop_variables
+from themis_server.query.planner.steps import EdgeLookup, GraphAlgorithm, GraphSearch, PathSearch, Traversal
 from themis_server.query.tree import Node
 
 if TYPE_CHECKING:
@@ -28,8 +28,10 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
     wants = _search_projection(step, needs) if write.reads_used_attributes else SearchOutputs(path=_PATHS)
     prune = step.prune if isinstance(step, Traversal) else None
     inputs = [step.start, *([step.end] if isinstance(step, PathSearch) else []), step.low, step.high]
-    block.read(*inputs, prune, *hop_conditions(step))
     operator = "EdgeJoin" if isinstance(step, Traversal) and step.join_lookups else "search_operator"
+    if isinstance(step, GraphAlgorithm):
+        operator, inputs = "AlgorithmOperator", [step.start]
+    block.read(*inputs, prune, *hop_conditions(step))
     found = write.once(f"{operator}(run, {write.constant(step)}, {write.constant(wants)})")
     arguments = [write.value(node) for node in inputs]
     names = [block.local(variable) for variable in step.variables]
@@ -45,12 +47,14 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
             block.demands[demand] = step.variables[:2][-1], limit
         else:
             names.append("_" if step.pruned is None else block.local(step.pruned))
-    elif isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH":
+    elif isinstance(step, GraphAlgorithm) or (isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH"):
         names += ["_"] * (2 - len(names))
+    elif step.hop_filters:
+        arguments.append(_hop_tests(block, step, *map(block.local, hop_variables(step))))
     write.function.loop(f"for {''.join([f'{name}, ' for name in names])}in {found}({', '.join(arguments)})")
 
 
-def _hop_tests(block: BlockWriter, step: Traversal, vertex: str, edge: str) -> str:
+def _hop_tests(block: BlockWriter, step: GraphSearch, vertex: str, edge: str) -> str:
     """Generate the `HopTests` of each hop filter, given the Python names of the search's variables."""
     write = block.write
 
@@ -96,7 +100,8 @@ def _search_projection(step: GraphSearch, needs: Mapping[int, Projection]) -> Se
     ]
     vertex, edge, path = found[:3]
     if isinstance(step, PathSearch) and step.kind != "SHORTEST_PATH":
-        vertex, edge, path = Projection(), Projection(), vertex
+        path = vertex
+        vertex, edge = [needs.get(one.id, Projection()) for one in step.hop_variables] or [Projection(), Projection()]
     is_output_only = path.text and not path.whole and not path.attributes
     parts = _PATHS if path.text or path.whole else _PATHS & path.attributes
     return SearchOutputs(
@@ -105,7 +110,15 @@ def _search_projection(step: GraphSearch, needs: Mapping[int, Projection]) -> Se
         path=frozenset(parts),
         vertices_as_text=_is_output_only(vertex) and (is_output_only or "vertices" not in parts),
         edges=_edge_projection(edge, whole="edges" in parts, is_output_only=is_output_only),
+        tested=_tested_attributes(step),
     )
+
+
+def _tested_attributes(step: GraphSearch) -> tuple[str, ...]:
+    """Return the attributes of edges that the hop filters test; none if they need more than a column can hold."""
+    uses = [use for one in step.hop_filters for condition in one.on_edge for use in variable_uses(condition)]
+    edge = projections_of(uses).get(hop_variables(step)[1].id) if uses else None
+    return () if edge is None or edge.whole or edge.entity else tuple(sorted(edge.fields))
 
 
 def _edge_projection(edge: Projection, *, whole: bool, is_output_only: bool) -> EdgeProjection:

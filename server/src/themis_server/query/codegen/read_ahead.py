@@ -12,6 +12,7 @@ from themis_server.query.planner.steps import (
     Collect,
     Compute,
     Filter,
+    GraphAlgorithm,
     GraphSearch,
     Limit,
     Modify,
@@ -52,6 +53,8 @@ def _speculated(step: Step, following: Sequence[Step]) -> tuple[Step, ...]:
     match step:
         case Scan(index_range=Node(), key=None):
             steps = (step, _NO_RESULT)
+        case GraphAlgorithm():  # it scans all edges once
+            pass
         case GraphSearch():
             steps = (step, *_up_to_limit(following), _NO_RESULT)
         case Result() if _probes(step):

@@ -1,4 +1,4 @@
-"""Graph traversals and path searches: what generated code calls for a FOR with a direction.
+"""Graph traversals, path searches and algorithms: what generated code calls for a FOR over a graph.
 
     search_operators runs a plan step and produces its rows
     edge_join        runs a traversal of depth 1 over ordered index scans
@@ -14,11 +14,16 @@
     indexed_edges    an edge source over secondary indexes, for searches that visit few edges
     edge_lookups     reads the index ranges that filters and sorts on edges select
     targets          the lookups for filters on the `_id` or `_key` of a vertex
+    lookahead        skips the paths that cannot reach such a vertex with their next step
     adjacency        adjacency lists in compressed sparse row (CSR) form
     vertices         dense integer ids for vertices
     endpoints        assigns these ids to the `_from` and `_to` values of a scan
     edge_documents   edge documents for result rows
     document_cache   batched, cached loading of vertex and edge documents
+
+    algorithm_operator  runs an algorithm over a whole graph and produces its rows
+    numbered_graph      that graph as arrays, in a canonical order
+    pagerank, components, communities  the algorithms
 
 A vertex is identified by its canonical reference (see `storage.references`), an edge by a number. Their documents are
 loaded only when a row needs them.

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypeAlias
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices
 
 Hop: TypeAlias = tuple[str, int, float]
@@ -27,6 +28,15 @@ class Csr(NamedTuple):
     offsets: memoryview[int]
     neighbors: memoryview[int]
     edges: memoryview[int]
+
+
+class EdgeList(NamedTuple):
+    """Edges as positions in `vertices`, which may include values that are no references."""
+
+    vertices: PackedReferences
+    begins: IdArray
+    ends: IdArray
+    weights: npt.NDArray[np.float64] | None
 
 
 class EdgeDelta(NamedTuple):
@@ -79,6 +89,15 @@ class Adjacency:
         edges = csr.edges[start:end]
         weigh = repeat(1) if weights is None else map(weights.__getitem__, edges)
         return zip(self.vertices.names_of(csr.neighbors[start:end]), edges, weigh, strict=False)
+
+    def degree(self, vertex: str, directions: Directions) -> int:
+        """Count the edges of a vertex. In both directions, a loop counts once."""
+        number, found = self.vertices.number_of(vertex), 0
+        for at, outbound in enumerate(directions):
+            csr = self.csr((outbound,), distinct=False)
+            neighbors = csr.neighbors[csr.offsets[number] : csr.offsets[number + 1]]
+            found += int(np.count_nonzero(np.asarray(neighbors) != number)) if at else len(neighbors)
+        return found
 
     def _build_csr(self, directions: Directions, *, distinct: bool) -> Csr:
         begins, ends = self.ends

@@ -8,25 +8,30 @@ from __future__ import annotations
 
 import heapq
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import lru_cache
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
 
+from themis_server.indexes.columnar.packed_references import ReferencePacker
 from themis_server.query.execution.documents import DocumentReader, FieldReader
-from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, Hop
+from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, EdgeList, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
 from themis_server.query.graph.edges import edge_weights
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices, assign_ids
-from themis_server.query.planner.steps import EdgeWeight
+from themis_server.query.planner.graph_options import EdgeWeight
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Columns
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 _VALUE_BYTES: Final = 64
+_TESTED_EDGES_MAX: Final = 1_000_000
+"""More edges may have more distinct values than a column holds, and then no column file would serve the search."""
+_VERDICTS_MAX: Final = 4096
 
 
 class _NewEdge(NamedTuple):
@@ -49,8 +54,11 @@ class CachedEdges:
         *,
         projection: EdgeProjection | None,
         distinct: bool,
+        tested: tuple[str, ...] = (),
     ) -> None:
         """Create the source; `names` are the columns, endpoints first. See `ScannedEdges` for the rest."""
+        self.tested = tested
+        """The columns that `column_test` reads."""
         self._run = run
         self._collection = collection
         self._columns = columns
@@ -69,6 +77,7 @@ class CachedEdges:
             outbound: defaultdict(lambda: EdgeDelta([], [])) for outbound in (True, False)
         }
         """Per direction, the vertices whose edges differ from the columns."""
+        self._replaced = since.replaced
         self._apply_changes(since.replaced.tolist(), since.orders.tolist())
 
     def _weights_of(self, weighing: EdgeWeight) -> npt.NDArray[np.float64]:
@@ -128,6 +137,44 @@ class CachedEdges:
         """Return a vectorized breadth-first search."""
         return FrontierSearch(self._base, directions, self._changed)
 
+    def degree(self, vertex: str, directions: Directions) -> int:
+        """Count the steps from a vertex."""
+        found, (begins, ends) = self._base.degree(vertex, directions), self._base.ends
+        for at, outbound in enumerate(directions):
+            if (changed := self._changed[outbound].get(vertex)) is not None:  # a loop counts in the first direction
+                found += len([hop for _, hop in changed.added if not at or hop[0] != vertex])
+                found -= len([edge for edge in changed.removed if not at or begins[edge] != ends[edge]])
+        return found
+
+    def edge_lists(self) -> Sequence[EdgeList]:
+        """Return all edges: those of the columns that are unchanged, and the newer ones."""
+        begins, ends = [np.delete(numbers, self._replaced) for numbers in self._base.ends]
+        weights = None if self._weights is None else np.delete(np.asarray(self._weights), self._replaced)
+        found = [EdgeList(self._base.vertices.packed(), begins, ends, weights)]
+        if rows := [edge.row for edge in self._new_edges]:
+            packer, positions = ReferencePacker(), np.arange(0, 2 * len(rows), 2, dtype=np.int32)
+            packer.add([end for row in rows for end in row[:2]])
+            weights = None if weights is None else np.array(list(map(self._weight_of, rows)))
+            found.append(EdgeList(packer.finish(), positions, positions + 1, weights))
+        return found
+
+    def column_test(self, test: Callable[[Any], bool]) -> Callable[[int], bool]:
+        """Turn a test of the `tested` attributes into one of edge numbers. Equal values are tested once."""
+        names, count = self.tested, self._count
+        columns = [self._columns.dictionary_column(name) for name in names]
+        readers = [column.numbers.item for column in columns]
+
+        @lru_cache(_VERDICTS_MAX)
+        def verdict(*codes: int) -> bool:
+            return test({name: one.values[code] for name, one, code in zip(names, columns, codes, strict=True)})
+
+        def passes(edge: int) -> bool:
+            if edge < count:
+                return verdict(*[read(edge) for read in readers])
+            return test(dict(zip(self._names, self._new_edges[edge - count].row, strict=True)))
+
+        return passes
+
     # Documents
 
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
@@ -155,6 +202,35 @@ class CachedEdges:
         self._run.stats.documents_looked_up += len(uuids)
         for uuid, stored in zip(uuids, self._run.store.fetch_as_scanned(self._collection, uuids), strict=True):
             yield (None, 0) if stored is None else (make(uuid, stored), len(stored))
+
+
+def cached_edges(
+    run: Run,
+    collection: Collection,
+    weighing: EdgeWeight | None,
+    *,
+    projection: EdgeProjection | None,
+    distinct: bool,
+    tested: tuple[str, ...] = (),
+) -> CachedEdges | None:
+    """Return an edge source over column files, if they exist. `tested`: the attributes that hop filters read."""
+    if not collection.id:
+        return None
+    shown = projection if isinstance(projection, tuple) else ()
+    weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
+    names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *shown]))
+    columns = run.store.columns(collection, names)
+    if columns is not None and (more := [name for name in tested if name not in names]):
+        if len(columns.endpoint_column("_from").numbers) > _TESTED_EDGES_MAX:
+            tested = ()
+        else:
+            names += more
+            columns = run.store.columns(collection, names)
+    if columns is None:
+        return None
+    return CachedEdges(
+        run, collection, columns, names, weighing, projection=projection, distinct=distinct, tested=tested
+    )
 
 
 def _adjacency_of(columns: Columns, namespace: str) -> Adjacency:

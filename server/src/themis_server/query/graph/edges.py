@@ -10,7 +10,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.query.execution.documents import FieldReader
-from themis_server.query.graph.adjacency import Adjacency, Directions, Hop
+from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeList, Hop
 from themis_server.query.graph.edge_documents import (
     UUID_BYTES,
     EdgeAttributes,
@@ -21,7 +21,7 @@ from themis_server.query.graph.edge_documents import (
 from themis_server.query.graph.endpoints import EndpointInterner
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import IdArray
-from themis_server.query.planner.steps import EdgeWeight
+from themis_server.query.planner.graph_options import EdgeWeight
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -44,6 +44,10 @@ class EdgeSource(Protocol):
 
     def frontier_search(self, directions: Directions) -> FrontierSearch | None:
         """Return a vectorized breadth-first search; None if edges must be followed one by one."""
+        ...
+
+    def degree(self, vertex: str, directions: Directions) -> int | None:
+        """Count the steps from a vertex; None if that takes as long as following them."""
         ...
 
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
@@ -105,6 +109,16 @@ class ScannedEdges:
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
         """Yield the documents of edges."""
         return self._documents.of(edges)
+
+    def degree(self, vertex: str, directions: Directions) -> int:
+        """Count the steps from a vertex."""
+        return self._adjacency.degree(vertex, directions)
+
+    def edge_lists(self) -> Sequence[EdgeList]:
+        """Return all edges."""
+        adjacency = self._adjacency
+        weights = None if self._weights is None else np.asarray(self._weights)
+        return [EdgeList(adjacency.vertices.packed(), *adjacency.ends, weights)]
 
     # Reading
 

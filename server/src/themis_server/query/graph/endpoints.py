@@ -8,7 +8,7 @@ from typing import Any, Final
 
 import numpy as np
 
-from themis_server.indexes.columnar.packed_references import ReferencePacker
+from themis_server.indexes.columnar.packed_references import PackedReferences, ReferencePacker
 from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices, assign_ids
 from themis_server.storage.references import canonical_reference
 
@@ -81,3 +81,9 @@ class _StringVertices:
 
     def names_of(self, numbers: memoryview[int]) -> Iterator[str]:
         return map(self._names.__getitem__, numbers)
+
+    def packed(self) -> PackedReferences:
+        packer = ReferencePacker()
+        for names in filter(None, (self._names[:1], self._names[1:])):  # `NO_VERTEX` would slow down the others
+            packer.add(names)
+        return packer.finish()

@@ -14,7 +14,7 @@ from themis_server.query.graph.adjacency import Directions, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument, decode_edges
 from themis_server.query.graph.edge_lookups import Bounds, EdgeScanner, Pages
 from themis_server.query.graph.traversal import growing_batches
-from themis_server.query.planner.steps import EdgeSource, EdgeWeight
+from themis_server.query.planner.graph_options import EdgeSource, EdgeWeight
 from themis_server.query.run import Run
 from themis_server.storage.pages import Pair, paged
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
@@ -77,6 +77,9 @@ class IndexedEdges:
 
     def frontier_search(self, directions: Directions) -> None:
         """Return None: a vectorized search needs all edges."""
+
+    def degree(self, vertex: str, directions: Directions) -> None:
+        """Return None: an index entry does not tell whether the other end of its edge is valid."""
 
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
         """Yield the documents of edges."""
@@ -208,6 +211,9 @@ class MatchingEdges:
 
     def frontier_search(self, directions: Directions) -> None:
         """Return None: a vectorized search needs all edges."""
+
+    def degree(self, vertex: str, directions: Directions) -> None:
+        """Return None: an index entry does not tell whether the other end of its edge is valid."""
 
     def documents(self, edges: Sequence[int]) -> Iterable[SizedDocument]:
         """Yield the documents of edges."""

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph import document_cache
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.graph.cached_edges import CachedEdges
+from themis_server.query.graph.cached_edges import CachedEdges, cached_edges
 from themis_server.query.graph.dijkstra import weighted_shortest_path
 from themis_server.query.graph.edge_documents import EdgeProjection
 from themis_server.query.graph.edge_lookups import EdgeScanner, HopTests
@@ -18,15 +18,16 @@ from themis_server.query.graph.edges import ScannedEdges
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.indexed_edges import IndexedEdges, MatchingEdges, TooManyEdges
 from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
+from themis_server.query.graph.lookahead import Neighbors, with_lookahead
 from themis_server.query.graph.paths import Path
-from themis_server.query.graph.shortest import all_shortest_paths, shortest_path
+from themis_server.query.graph.shortest import PathTests, all_shortest_paths, shortest_path
 from themis_server.query.graph.targets import Targets
 from themis_server.query.graph.traversal import Trail, Traverser, growing_batches
-from themis_server.query.graph.view import DirectedSource, GraphView
-from themis_server.query.planner.steps import EdgeSource, EdgeWeight, GraphSearch, PathSearch, Traversal
+from themis_server.query.graph.view import DirectedSource, GraphView, Passing
+from themis_server.query.planner.graph_options import EdgeSource
+from themis_server.query.planner.steps import GraphSearch, PathSearch, Traversal
 from themis_server.query.run import Run
-from themis_server.query.store import Collection
-from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
+from themis_server.storage.references import canonical_reference, normalized_reference
 
 T = TypeVar("T")
 Row = tuple[Any, ...]
@@ -45,15 +46,24 @@ class SearchOutputs(NamedTuple):
     """Whether vertex documents are only copied to the response."""
     edges: EdgeProjection = "whole"
     """What is used of edges, if `edge` or the path includes them."""
+    tested: tuple[str, ...] = ()
+    """The attributes of edges that hop filters test, if they need no more."""
 
 
 _Make: TypeAlias = Callable[..., Callable[..., Iterator[Row]]]
+_LOST_VERTICES: Final = (
+    'vertices may be missing: uniqueVertices "global" finds one path to each vertex, which a FILTER on the edge or '
+    "path may then reject; filter with ALL or NONE, as in path.edges[*].open ALL == true, and set the option "
+    'prefilter: true, or use uniqueVertices "path"'
+)
 
 
 def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Callable[..., Iterator[Row]]:
     """Return the operator for a search step. It uses indexes, if there are any, until it has visited many edges."""
     make: _Make
     if isinstance(step, Traversal):
+        if step.may_lose_vertices:
+            run.notify(Number.BAD_PARAMETER, _LOST_VERTICES)
         make = partial(TraversalOperator, run, step, outputs)
     else:
         assert isinstance(step, PathSearch)
@@ -117,8 +127,10 @@ class _GraphOperator:
         if self._by_index and (along.from_route or along.to_route or _has_lookups(step, along)):
             return DirectedSource(IndexedEdges(self._run, along, weighing, projection=used), along.direction)
         cached = self._run.shared(
-            (CachedEdges, collection, weighing, used, distinct),
-            partial(_cached_edges, self._run, collection, weighing, projection=used, distinct=distinct),
+            (CachedEdges, collection, weighing, used, distinct, outputs.tested),
+            partial(
+                cached_edges, self._run, collection, weighing, projection=used, distinct=distinct, tested=outputs.tested
+            ),
         )
         if cached is not None:
             return DirectedSource(cached, along.direction)
@@ -139,6 +151,30 @@ class _GraphOperator:
             end = start + min(self._vertices.batch_size, self._edges.batch_size)
             yield found[start:end]
             start = end
+
+    def _passing(self, tests: HopTests, targets: Targets | None = None) -> Passing:
+        """Return a hop filter. The result is the same with and without its lookups, so that a search can restart."""
+        on_edge, on_vertex = tests.on_edge, tests.on_vertex
+        by_columns = on_edge and self._graph.column_test(on_edge)
+
+        def by_documents(hops: Iterable[Hop]) -> Iterator[Hop]:
+            for batch in self._batches(hops):
+                if on_edge is not None and by_columns is None:
+                    edges = self._edges.load([edge for _, edge, _ in batch])
+                    batch = [hop for hop in batch if on_edge(edges[hop[1]])]
+                if on_vertex is not None:
+                    vertices = self._vertices.load([vertex for vertex, _, _ in batch])
+                    batch = [hop for hop in batch if on_vertex(vertices[hop[0]])]
+                yield from batch
+
+        def passing(hops: Iterable[Hop]) -> Iterable[Hop]:
+            if targets is not None:
+                hops = (hop for hop in hops if targets.admits(hop[0]))
+            if by_columns is not None:
+                hops = (hop for hop in hops if by_columns(hop[1]))
+            return by_documents(hops) if on_vertex or (on_edge and not by_columns) else hops
+
+        return passing
 
     def _vertex(self, value: Any) -> str | None:
         """Return the vertex that a string or document identifies; otherwise warn and return None."""
@@ -169,20 +205,15 @@ class _GraphOperator:
         return {**path, **more}
 
 
-class _HopView(NamedTuple):
-    """The graph as the lookups of a hop filter show it, and the filter's tests."""
-
-    graph: GraphView
-    tests: HopTests
-    targets: Targets | None
-
-
 class TraversalOperator(_GraphOperator):
     """Runs a traversal; called once per start vertex."""
 
     def __init__(self, run: Run, step: Traversal, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         super().__init__(run, step, outputs, by_index=by_index)
-        self._options = step.options
+        self._options = options = step.options
+        is_restricted = options.unique_vertices != "none" or options.vertex_collections or step.edge_weight
+        self._counts_steps = not (is_restricted or outputs.vertex or outputs.edge or outputs.path)
+        """Whether every step from the start gives a row, and only their number matters."""
         self._scanners: dict[int | None, list[EdgeScanner]] = {}
         for one in step.hop_filters:
             self._scanners[one.depth] = [EdgeScanner(run, step, lookup) for lookup in one.lookups]
@@ -197,7 +228,11 @@ class TraversalOperator(_GraphOperator):
             return
         if not first and not self._exists(vertex):
             first = 1
-        search = self._frontier_search if prune is None and last else None
+        is_plain = prune is None and not tests
+        if is_plain and last == 1 and self._counts_steps and (degree := self._graph.degree(vertex)) is not None:
+            yield from repeat((None, None, None, None), degree + (not first))
+            return
+        search = self._frontier_search if is_plain and last else None
         if search is not None:
             yield from self._frontier_rows(vertex, search, first, last)
             return
@@ -207,8 +242,9 @@ class TraversalOperator(_GraphOperator):
         for batch in self._batches(found for found in walk.trails(vertex) if found[0].depth >= first):
             yield from self._rows(batch)
 
-    def _hop_views(self, tests: Sequence[HopTests]) -> dict[int | None, _HopView]:
-        views = {}
+    def _hop_views(self, tests: Sequence[HopTests]) -> dict[int | None, Neighbors]:
+        views: dict[int | None, Neighbors] = {}
+        targets_at: dict[int, Targets] = {}
         for (depth, scanners), test in zip(self._scanners.items(), tests, strict=True):
             sources, lookups = list(self._sources), list(zip(scanners, test.bounds, strict=True))
             if targets := test.targets and Targets.of(*test.targets, self._run.store.namespace):
@@ -219,28 +255,19 @@ class TraversalOperator(_GraphOperator):
                 own = {scanner.is_outbound: (scanner, bounds) for scanner, bounds in lookups if scanner.source == at}
                 if own and isinstance(edges, IndexedEdges):
                     sources[at] = DirectedSource(MatchingEdges(edges, own), direction)
-            views[depth] = _HopView(GraphView(sources), test, targets)
+            views[depth] = GraphView(sources, self._passing(test, targets)).neighbors
+            if targets and depth and depth > 1:
+                targets_at[depth] = targets
+        if not any(isinstance(edges, IndexedEdges) for edges, _ in self._sources):  # they are read in batches
+            for depth, targets in targets_at.items():
+                before = views.get(depth - 1) or views.get(None) or self._graph.neighbors
+                views[depth - 1], views[depth] = with_lookahead(before, views[depth], targets)
         return views
 
     def _follow(
-        self, views: Mapping[int | None, _HopView], vertices: Sequence[str], depth: int
+        self, views: Mapping[int | None, Neighbors], vertices: Sequence[str], depth: int
     ) -> Iterator[Iterable[Hop]]:
-        if (view := views.get(depth) or views.get(None)) is None:
-            return self._graph.neighbors(vertices)
-        return (hops and self._passing(hops, view.tests, view.targets) for hops in view.graph.neighbors(vertices))
-
-    def _passing(self, hops: Iterable[Hop], tests: HopTests, targets: Targets | None) -> Iterator[Hop]:
-        """Apply a hop filter. The result is the same with and without its lookups, so that a search can restart."""
-        if targets is not None:
-            hops = (hop for hop in hops if targets.admits(hop[0]))
-        for batch in self._batches(hops):
-            if tests.on_edge is not None:
-                edges = self._edges.load([edge for _, edge, _ in batch])
-                batch = [hop for hop in batch if tests.on_edge(edges[hop[1]])]
-            if tests.on_vertex is not None:
-                vertices = self._vertices.load([vertex for vertex, _, _ in batch])
-                batch = [hop for hop in batch if tests.on_vertex(vertices[hop[0]])]
-            yield from batch
+        return (views.get(depth) or views.get(None) or self._graph.neighbors)(vertices)
 
     @cached_property
     def _frontier_search(self) -> FrontierSearch | None:
@@ -313,9 +340,10 @@ class PathOperator(_GraphOperator):
     def __init__(self, run: Run, step: PathSearch, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         super().__init__(run, step, outputs, by_index=by_index)
         self._kind = step.kind
+        self._prefilter = step.prefilter
         self._find = shortest_path if step.edge_weight is None else weighted_shortest_path
 
-    def __call__(self, start: Any, end: Any, low: Any, high: Any) -> Iterator[Row]:
+    def __call__(self, start: Any, end: Any, low: Any, high: Any, tests: Sequence[HopTests] = ()) -> Iterator[Row]:
         """Yield (vertex, edge) along the path for SHORTEST_PATH, otherwise (path,) for each path."""
         first, last = self._depths(low, high)
         begins, ends = self._vertex(start), self._vertex(end)
@@ -326,19 +354,29 @@ class PathOperator(_GraphOperator):
             if path is not None:
                 yield from self._rows_along(path)
             return
-        paths = self._paths(begins, ends, first, last)
-        # With remote edges, each further path of Yen's algorithm may take rounds of its own.
-        is_costly = self._kind == "K_SHORTEST_PATHS" and self._run.scatter is not None
-        for batch in zip(paths) if is_costly else self._batches(paths):
+        paths = self._paths(begins, ends, first, last, *tests)
+        # Each further path of Yen's algorithm takes several searches, so none is computed ahead.
+        for batch in zip(paths) if self._kind == "K_SHORTEST_PATHS" else self._batches(paths):
             self._load(batch)
             yield from [(self._path_value(path),) for path in batch]
 
-    def _paths(self, start: str, end: str, low: int, high: int) -> Iterator[Path]:
+    def _paths(self, start: str, end: str, low: int, high: int, tests: HopTests | None = None) -> Iterator[Path]:
+        graph = self._graph
+        if tests is not None:
+            admits = partial(self._admits, tests)
+            if not (admits(start) and admits(end)):
+                return iter(())
+            if self._kind == "ALL_SHORTEST_PATHS" and not self._prefilter:  # a longer path that passes is no result
+                return all_shortest_paths(graph, start, end, PathTests(self._passing(tests), admits))
+            graph = GraphView(self._sources, self._passing(tests))
         if self._kind == "ALL_SHORTEST_PATHS":
-            return all_shortest_paths(self._graph, start, end)
+            return all_shortest_paths(graph, start, end)
         if self._kind == "K_PATHS":
-            return paths_of_length(self._graph, start, end, low, high)
-        return k_shortest_paths(self._graph, start, end, self._find)
+            return paths_of_length(graph, start, end, low, high)
+        return k_shortest_paths(graph, start, end, self._find)
+
+    def _admits(self, tests: HopTests, vertex: str) -> bool:
+        return tests.on_vertex is None or tests.on_vertex(self._vertices.load([vertex])[vertex])
 
     def _rows_along(self, path: Path) -> list[Row]:
         outputs = self._outputs
@@ -360,20 +398,6 @@ class PathOperator(_GraphOperator):
         return self._path(path.vertices, path.edges, {"weight": _number(path.weight)} if has_weight else {})
 
 
-def _cached_edges(
-    run: Run, collection: Collection, weighing: EdgeWeight | None, *, projection: EdgeProjection | None, distinct: bool
-) -> CachedEdges | None:
-    """Return an edge source over column files, if they exist."""
-    if not collection.id:
-        return None
-    weight = [] if weighing is None or not weighing.attribute else [weighing.attribute]
-    names = list(dict.fromkeys([*EDGE_ENDPOINTS, *weight, *(projection if isinstance(projection, tuple) else ())]))
-    columns = run.store.columns(collection, names)
-    if columns is None:
-        return None
-    return CachedEdges(run, collection, columns, names, weighing, projection=projection, distinct=distinct)
-
-
 def _has_lookups(step: GraphSearch, along: EdgeSource) -> bool:
     if not isinstance(step, Traversal) or not step.hop_filters:
         return False
@@ -382,6 +406,8 @@ def _has_lookups(step: GraphSearch, along: EdgeSource) -> bool:
 
 def _ignores_parallel_edges(step: GraphSearch) -> bool:
     """Whether it does not matter which of several parallel edges is followed."""
+    if any(one.on_edge for one in step.hop_filters):
+        return False
     if isinstance(step, Traversal):
         return step.options.order == "bfs" and step.options.unique_vertices == "global"
     return isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH" and step.edge_weight is None

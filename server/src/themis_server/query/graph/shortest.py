@@ -6,7 +6,7 @@ until one completes its level.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from itertools import cycle
 from typing import Final, NamedTuple
@@ -14,11 +14,19 @@ from typing import Final, NamedTuple
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.paths import NOTHING, Path, join_paths, trace_back, unweighted_path
 from themis_server.query.graph.traversal import Trail
-from themis_server.query.graph.view import GraphView
+from themis_server.query.graph.view import GraphView, Passing
 
 _SLICE_BASE: Final = 500
 _SLICE_PER_VERTEX: Final = 64
 """New vertices per slice: a base, plus this many per vertex of the larger frontier. Most levels take one slice."""
+
+
+class PathTests(NamedTuple):
+    """The conditions on all edges and vertices of a path."""
+
+    passing: Passing
+    admits: Callable[[str], bool]
+    """Tests one vertex."""
 
 
 class _Side(NamedTuple):
@@ -52,9 +60,13 @@ def shortest_path(
     )
 
 
-def all_shortest_paths(graph: GraphView, start: str, end: str) -> Iterator[Path]:
-    """Yield all shortest paths."""
+def all_shortest_paths(graph: GraphView, start: str, end: str, tests: PathTests | None = None) -> Iterator[Path]:
+    """Yield all shortest paths of the graph, or those of them that pass some tests."""
     (forward, backward), meeting_points = _search_until_met(graph, start, end, NOTHING, NOTHING, every=True)
+    if tests is not None:
+        meeting_points = list(filter(tests.admits, meeting_points))
+        forward, backward = [_restricted(side, meeting_points, tests.passing) for side in (forward, backward)]
+        meeting_points = [one for one in meeting_points if one in forward.reached and one in backward.reached]
     for meeting_point in meeting_points:
         for first in _trace_all(forward, meeting_point):
             for second in _trace_all(backward, meeting_point):
@@ -102,6 +114,24 @@ def _search_until_met(
         sides[back].others.update(found.others)
         frontiers[back] = list(found.reached)
     return sides, meeting_points
+
+
+def _restricted(side: _Side, meeting_points: Sequence[str], passing: Passing) -> _Side:
+    """Keep only the steps of those paths from the meeting points to the origin whose steps all pass."""
+    steps: dict[str, list[Hop]] = {}
+    level = meeting_points
+    while level:
+        for vertex in level:
+            first = side.reached[vertex]
+            steps[vertex] = [] if first is None else list(passing([first, *side.others.get(vertex, ())]))
+        level = list(dict.fromkeys([hop[0] for vertex in level for hop in steps[vertex]]))
+    kept = _Side({}, {})
+    for vertex in reversed(steps):  # from the origin outwards
+        if side.reached[vertex] is None:
+            kept.reached[vertex] = None
+        elif hops := [hop for hop in steps[vertex] if hop[0] in kept.reached]:
+            kept.reached[vertex], kept.others[vertex] = hops[0], hops[1:]
+    return kept
 
 
 def _trace_all(side: _Side, meeting_point: str) -> Iterator[Path]:

@@ -13,7 +13,7 @@ from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.planner.steps import WalkOptions
+from themis_server.query.planner.graph_options import WalkOptions
 from themis_server.query.values.casts import to_bool
 
 T = TypeVar("T")

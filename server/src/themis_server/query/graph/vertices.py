@@ -48,6 +48,10 @@ class Vertices(Protocol):
         """Lazily yield the references of vertex ids."""
         ...
 
+    def packed(self) -> PackedReferences:
+        """Return the references of all ids."""
+        ...
+
 
 class _PackedVertices:
     """`Vertices` as a sorted array of packed references; a vertex's id is its position."""
@@ -93,6 +97,9 @@ class _PackedVertices:
             self._names_of_batch(numbers[at : at + _NAME_BATCH_SIZE]) for at in range(0, len(numbers), _NAME_BATCH_SIZE)
         )
 
+    def packed(self) -> PackedReferences:
+        return PackedReferences(self._members, self._prefixes)
+
     def _names_of_batch(self, numbers: memoryview[int]) -> list[str]:
         members = self._members[np.asarray(numbers)]
         digits = np.frombuffer(members["uuid"].tobytes().hex().encode(), np.uint8).reshape(len(members), -1)
@@ -127,13 +134,17 @@ class _NameCache(dict[int, str]):
 
 
 def assign_ids(namespace: str, references: Sequence[PackedReferences]) -> tuple[Vertices, list[IdArray]]:
-    """Return the vertices of packed references, relative to a namespace, and each reference's vertex id."""
-    prefixes = {"": 0}
+    """Return the vertices of packed references, relative to a namespace, and each reference's vertex id.
+
+    The order of two ids depends only on their references.
+    """
+    named = {canonical_prefix(prefix, namespace) for packed in references for prefix in packed.prefixes}
+    prefixes = {prefix: at for at, prefix in enumerate(sorted({"", *named}))}
     sizes = [len(packed.members) for packed in references]
     members = np.zeros(1 + sum(sizes), PACKED)  # the all-zero first entry sorts lowest and becomes NO_VERTEX
     extents = [slice(*bounds) for bounds in pairwise(accumulate(sizes, initial=1))]
     for packed, extent in zip(references, extents, strict=True):
-        seen = [prefixes.setdefault(canonical_prefix(prefix, namespace), len(prefixes)) for prefix in packed.prefixes]
+        seen = [prefixes[canonical_prefix(prefix, namespace)] for prefix in packed.prefixes]
         target = members[extent]
         target["uuid"], target["prefix"] = packed.members["uuid"], np.array(seen, np.uint32)[packed.members["prefix"]]
     # Integers sort much faster than bytes, and the first eight bytes nearly determine the order.

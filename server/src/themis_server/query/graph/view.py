@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 from themis_server.query.graph.adjacency import Hop
+from themis_server.query.graph.cached_edges import CachedEdges
 from themis_server.query.graph.edge_documents import SizedDocument
 from themis_server.query.graph.edges import EdgeSource
 from themis_server.query.graph.frontier_search import FrontierSearch
+
+Passing: TypeAlias = Callable[[Iterable[Hop]], Iterable[Hop]]
+"""Lazily selects the steps whose edge and neighbor meet some conditions."""
+_DIRECTIONS: Final = {"OUTBOUND": (True,), "INBOUND": (False,), "ANY": (True, False)}
 
 
 class DirectedSource(NamedTuple):
@@ -22,15 +27,28 @@ class DirectedSource(NamedTuple):
 class GraphView:
     """The union of several edge sources. Edge n of part p has the number n * len(parts) + p."""
 
-    def __init__(self, parts: Sequence[DirectedSource]) -> None:
+    def __init__(self, parts: Sequence[DirectedSource], passing: Passing | None = None) -> None:
+        """With `passing`, `neighbors` yields only the steps that it selects; the other methods ignore it."""
         self._parts = parts
+        self._passing = passing
 
     def neighbors(self, vertices: Sequence[str], *, back: bool = False) -> Iterator[Iterable[Hop]]:
         """Yield the steps from each vertex or, with `back`, the steps that lead to it."""
         found = [self._numbered(at, _follow(part, vertices, back=back)) for at, part in enumerate(self._parts)]
-        if len(found) == 1:
-            return found[0]
-        return map(chain.from_iterable, zip(*found, strict=True)) if found else iter([()] * len(vertices))
+        if not found:
+            return iter([()] * len(vertices))
+        steps: Iterator[Iterable[Hop]] = (
+            found[0] if len(found) == 1 else map(chain.from_iterable, zip(*found, strict=True))
+        )
+        passing = self._passing
+        return steps if passing is None else (hops and passing(hops) for hops in steps)
+
+    def column_test(self, test: Callable[[Any], bool]) -> Callable[[int], bool] | None:
+        """Turn a test of edge documents into one of edge numbers; None unless all sources have the columns for it."""
+        tests = [edges.column_test(test) for edges, _ in self._parts if isinstance(edges, CachedEdges) and edges.tested]
+        if len(tests) != len(self._parts):
+            return None
+        return tests[0] if len(tests) == 1 else lambda edge: tests[edge % len(tests)](edge // len(tests))
 
     def _numbered(self, part: int, found: Iterator[Iterable[Hop]]) -> Iterator[Iterable[Hop]]:
         parts = len(self._parts)
@@ -41,7 +59,12 @@ class GraphView:
         if len(self._parts) != 1:
             return None
         ((edges, direction),) = self._parts
-        return edges.frontier_search((True, False) if direction == "ANY" else (direction == "OUTBOUND",))
+        return edges.frontier_search(_DIRECTIONS[direction])
+
+    def degree(self, vertex: str) -> int | None:
+        """Count the steps from a vertex without following them; None unless all edges are in memory."""
+        found = [edges.degree(vertex, _DIRECTIONS[direction]) for edges, direction in self._parts]
+        return None if None in found else sum(filter(None, found))
 
     def documents(self, edges: Iterable[int]) -> Iterator[tuple[int, SizedDocument]]:
         """Yield each edge's number and document."""

@@ -35,7 +35,8 @@ by a test.
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
     path_conditions      what filters on paths demand of single edges and vertices
-    traversal_pushdown   gives traversals those conditions, and index ranges for them and for their order
+    prefiltering         gives them to searches with the option `prefilter`; not a rule, since it changes results
+    traversal_pushdown   gives searches those conditions, and traversals index ranges for them and for their order
     vector_search        nearest-neighbor search
     fulltext_search      inverted index search
     hash_join            hash joins, build-side filters and semi-join filters

@@ -5,7 +5,8 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index, parse_field
-from themis_server.query.planner.steps import EdgeSource, GraphSearch, PathSearch, Step
+from themis_server.query.planner.graph_options import EdgeSource
+from themis_server.query.planner.steps import GraphSearch, PathSearch, Step, Traversal
 from themis_server.query.store import Collection
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -30,7 +31,7 @@ def select_edge_indexes(steps: Steps, is_nested: bool) -> Steps:
 
     Does not apply unless every endpoint that is needed leads an index. ANY and path searches need both endpoints.
     """  # noqa: E501
-    return tuple([_with_edge_indexes(step) if isinstance(step, GraphSearch) else step for step in steps])
+    return tuple([_with_edge_indexes(step) if isinstance(step, Traversal | PathSearch) else step for step in steps])
 
 
 def _with_edge_indexes(step: GraphSearch) -> GraphSearch:

@@ -1,4 +1,4 @@
-"""Derives what a filter on the rows of a traversal demands of single edges and vertices.
+"""Derives what a filter on the rows of a traversal or path search demands of single edges and vertices.
 
     p.edges[*].open ALL == true   e.open == true at every depth
     p.vertices[2].age > 30        v.age > 30 at depth 2
@@ -11,13 +11,24 @@ A path that fails such a condition gives no row, and neither does any extension 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+from itertools import islice
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
 
 from themis_server.query.optimizer.constraints import ID, KEY_FIELDS, REFERENCE, PredicateAnalyzer
 from themis_server.query.optimizer.predicates import binary, bound_to, negated
-from themis_server.query.planner.analysis import conjuncts, defined_variables, used_variables
+from themis_server.query.planner.analysis import (
+    conjuncts,
+    defined_variables,
+    hop_variables,
+    is_pure,
+    needs_element,
+    used_variables,
+)
 from themis_server.query.planner.conversions import converted, split_array_conversion
-from themis_server.query.planner.steps import Traversal, Variable
+from themis_server.query.planner.steps import Block, Compute, Filter, GraphSearch, HopFilter, PathSearch, Step, Variable
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import (
     Array,
     Attribute,
@@ -34,11 +45,14 @@ from themis_server.query.tree import (
     Spread,
     Unary,
 )
-from themis_server.query.walk import map_children
+from themis_server.query.walk import map_children, nodes
+
+_DEFINITION_NODES_MAX: Final = 64
+"""Larger definitions are not expanded, so that a chain of them cannot grow exponentially."""
 
 
 class HopCondition(NamedTuple):
-    """A condition on the traversal's vertex or edge variable, the `subject`, at one depth or (None) at all."""
+    """A condition on the search's vertex or edge variable, the `subject`, at one depth or (None) at all."""
 
     depth: int | None
     subject: Variable
@@ -59,12 +73,54 @@ def targets_of(vertex: Variable, conditions: Sequence[Node]) -> Node | None:
     return Array((Array(tuple(ids)), Array(tuple(keys))))
 
 
-class PathAnalyzer:
-    """Analyzes the filters after a traversal."""
+def path_variables(step: GraphSearch) -> tuple[Variable, ...]:
+    """Return the variable for the path, if a search has one."""
+    if isinstance(step, PathSearch):
+        return () if step.kind == "SHORTEST_PATH" else step.variables
+    return step.variables[2:]
 
-    def __init__(self, step: Traversal, edge: Variable, depth_max: int | None) -> None:
+
+def with_hop_variables(step: PathSearch, variables: VariableAllocator) -> PathSearch:
+    """Give a path search the variables that a hop filter needs."""
+    return replace(step, hop_variables=(variables.variable("vertex"), variables.variable("edge")))
+
+
+def with_expanded_filters(steps: Sequence[Step]) -> tuple[Step, ...]:
+    """Return the leading LETs and FILTERs of some steps, with those definitions expanded in the filters."""
+    values: dict[int, Node] = {}
+
+    def expanded(node: Node) -> Node:
+        return values.get(node.id, node) if isinstance(node, Variable) else map_children(node, expanded)
+
+    found: list[Step] = []
+    for step in steps:
+        if isinstance(step, Compute):
+            parts = list(islice(nodes(value := expanded(step.value)), _DEFINITION_NODES_MAX + 1))
+            is_small = len(parts) <= _DEFINITION_NODES_MAX and not any(isinstance(one, Block) for one in parts)
+            if is_small and is_pure(value) and not needs_element(value):
+                values[step.variable.id] = value
+            found.append(step)
+        elif isinstance(step, Filter):
+            found.append(replace(step, condition=expanded(step.condition)))
+        else:
+            break
+    return tuple(found)
+
+
+def filter_at_every_depth(step: GraphSearch, found: Sequence[HopCondition]) -> HopFilter:
+    """Return the hop filter for conditions that have no depth."""
+    on_vertex, on_edge = [
+        tuple([one.condition for one in found if one.subject == subject]) for subject in hop_variables(step)
+    ]
+    return HopFilter(depth=None, on_edge=on_edge, on_vertex=on_vertex, lookups=())
+
+
+class PathAnalyzer:
+    """Analyzes the filters after a graph search."""
+
+    def __init__(self, step: GraphSearch, edge: Variable, depth_max: int | None) -> None:
         """`depth_max` is None if only the execution knows it."""
-        self._vertex, self._edge, self._path = step.variables[0], edge, step.variables[2:]
+        self._vertex, self._edge, self._path = hop_variables(step)[0], edge, path_variables(step)
         self._own = defined_variables(step)
         self._depth_max = depth_max
 
@@ -89,6 +145,10 @@ class PathAnalyzer:
                 test = bound_to(where, Current, each[1])
             case Binary("NOT IN", value, array) if each := self._each(array):
                 quantifier, test = "NONE", binary(each[1], "==", value)
+            case Unary("!", Quantified("ANY") | Match(_, "ANY") as some):
+                return self._on_all(replace(some, quantifier="NONE"))
+            case Unary("!", Binary("IN") as some):
+                return self._on_all(negated(some))
             case _:
                 return None
         return HopCondition(None, each[0], test if quantifier == "ALL" else negated(test))

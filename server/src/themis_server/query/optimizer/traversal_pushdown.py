@@ -1,4 +1,4 @@
-"""Pushes filters, order and limit into traversals.
+"""Pushes filters, order and limit into graph searches.
 
 The edges of one vertex are planned as the inner scan of a join, `FOR e IN edges FILTER e._from == vertex`, by the rules
 for scans. The traversal gets the index ranges that they choose, and the filters and sorts stay in the plan.
@@ -7,7 +7,7 @@ for scans. The traversal gets the index ranges that they choose, and the filters
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import takewhile
 from typing import Any, Final, NamedTuple
 
@@ -19,7 +19,15 @@ from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field, route_of
 from themis_server.query.optimizer.index_selection import ranked_candidates, with_alternatives
 from themis_server.query.optimizer.ordered_scans import ordered_range
-from themis_server.query.optimizer.path_conditions import HopCondition, PathAnalyzer, targets_of
+from themis_server.query.optimizer.path_conditions import (
+    HopCondition,
+    PathAnalyzer,
+    filter_at_every_depth,
+    path_variables,
+    targets_of,
+    with_expanded_filters,
+    with_hop_variables,
+)
 from themis_server.query.optimizer.predicate_pushdown import can_copy, warns_by_row
 from themis_server.query.optimizer.predicates import binary, call
 from themis_server.query.optimizer.required_order import Requirement, requirement_of
@@ -38,13 +46,18 @@ from themis_server.query.planner.steps import (
     Compute,
     EdgeLookup,
     Filter,
+    GraphAlgorithm,
+    GraphSearch,
     HopFilter,
     HopOrigin,
     IndexRange,
+    PathSearch,
     Scan,
+    Sort,
     Traversal,
     Variable,
 )
+from themis_server.query.planner.variables import VariableAllocator
 from themis_server.query.tree import Attribute, Literal, Node
 from themis_server.query.walk import map_children, nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -59,7 +72,9 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
     """Traversal pushdown: follow only the edges that can lead to a row, and find them in compound indexes.
 
     A traversal of depth 1 also reads its edges in the order that later steps require, and stops when they have enough.
-    An equality or IN on the `_id` or `_key` of a vertex selects the edges that lead to it.
+    An equality or IN on the `_id` or `_key` of a vertex selects the edges that lead to it. Path searches get the ALL
+    and NONE conditions on their edges and vertices, which may change the order of equally short paths. A SORT into
+    the order in which a graph algorithm produces its rows is removed.
 
     Query:
         FOR v, e IN OUTBOUND "users/a" rated FILTER e.stars > 2 SORT e.stars DESC LIMIT 3 RETURN v
@@ -78,19 +93,25 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
           LIMIT 3                                  about 3 rows
           RETURN v                                 about 3 rows
 
-    Does not apply with `uniqueVertices: "global"`, where a path that is skipped would change which others are found;
-    nor to conditions that may fail or have a subquery.
+    Does not apply with `uniqueVertices: "global"` unless `prefilter` is set, since a path that is skipped would change
+    which others are found; nor to conditions that may fail or have a subquery.
     """  # noqa: E501
-    if not any(isinstance(node, Traversal) for node in nodes(plan)):
+    if not any(isinstance(node, GraphSearch) for node in nodes(plan)):
         return plan
+    variables = VariableAllocator(plan)
 
     def rewritten(block: Block) -> Block:
         block = map_children(block, visit)
         steps = list(block.steps)
         for at, step in enumerate(block.steps):
-            if isinstance(step, Traversal) and _may_skip_paths(step) and not any(map(has_writing_subquery, steps)):
+            if not isinstance(step, GraphSearch) or any(map(has_writing_subquery, steps)):
+                continue
+            if isinstance(step, Traversal) and _may_skip_paths(step):
                 steps[at] = _TraversalPlanner(step, block.steps[at + 1 :], constants, enabled).planned()
-        return block if tuple(steps) == block.steps else replace(block, steps=tuple(steps))
+            elif isinstance(step, PathSearch) and path_variables(step) and not step.prefilter:
+                steps[at] = _filtered_path_search(step, block.steps[at + 1 :], constants, variables)
+        kept = _without_algorithm_sort(tuple(steps))
+        return block if kept == block.steps else replace(block, steps=kept)
 
     def visit(node: Node) -> Node:
         return rewritten(node) if isinstance(node, Block) else map_children(node, visit)
@@ -98,9 +119,50 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
     return rewritten(plan)
 
 
+def _without_algorithm_sort(steps: Steps) -> Steps:
+    """Remove a SORT by the value of a graph algorithm that runs once, so that a LIMIT reads only its own vertices."""
+    match [step for step in steps if not isinstance(step, Filter | Compute) or has_effect(step)]:
+        case [GraphAlgorithm(variables=(_, value), kind=kind), Sort((key,)) as sort, *_]:
+            if key.value == value and key.descending is (kind == "PAGERANK"):
+                return tuple([step for step in steps if step is not sort])
+    return steps
+
+
 def _may_skip_paths(step: Traversal) -> bool:
     is_observed = step.prune is not None and not only_reads(step.prune)
-    return bool(step.edge_sources) and step.options.unique_vertices != "global" and not is_observed
+    return bool(step.edge_sources) and (step.prefilter or step.options.unique_vertices != "global") and not is_observed
+
+
+def _filtered_path_search(
+    step: PathSearch, following: Steps, constants: Constants, variables: VariableAllocator
+) -> PathSearch:
+    named = with_hop_variables(step, variables)
+    following, simplifier = with_expanded_filters(following), Simplifier(constants, {})
+    analyzer = PathAnalyzer(named, named.hop_variables[1], None)
+    # Conditions that may warn are copied too, since the paths that fail them may be too many to list.
+    found = list(_implied_conditions(following, simplifier, lambda: analyzer, lambda one: one.depth is None))
+    return replace(named, hop_filters=(filter_at_every_depth(named, found),)) if found else step
+
+
+def _implied_conditions(
+    following: Steps,
+    simplifier: Simplifier,
+    make_analyzer: Callable[[], PathAnalyzer],
+    is_wanted: Callable[[HopCondition], bool],
+) -> Iterator[HopCondition]:
+    """Yield what the filters after a search imply. An analyzer is made only for filters, as it may add a guard."""
+    steps = list(takewhile(lambda one: isinstance(one, Filter | Compute) and not has_effect(one), following))
+    computed = frozenset[int]().union(*map(defined_variables, steps))
+    filters = [simplifier.condition(one.condition) for one in steps if isinstance(one, Filter)]
+    if not filters:
+        return
+    analyzer = make_analyzer()
+    for condition in [part for one in filters for part in conjuncts(one)]:
+        is_known = computed.isdisjoint(used_variables(condition)) and can_copy(condition)
+        found = list(filter(is_wanted, analyzer.implied_by(condition))) if is_known else []
+        if not found and warnings_fail():
+            return  # it may guard a later comparison against mistyped values
+        yield from found
 
 
 class EdgeScan(NamedTuple):
@@ -155,7 +217,12 @@ class _TraversalPlanner:
         self._following = inline_aliases((scan, *following), Counter(), documents)[1:]
 
     def planned(self) -> Traversal:
-        found = list(self._hop_conditions())
+        if self._step.options.unique_vertices == "global":  # any further condition would change the result
+            (given,) = self._step.hop_filters
+            found = [HopCondition(None, self._edge, one) for one in given.on_edge]
+            found += [HopCondition(None, self._step.variables[0], one) for one in given.on_vertex]
+            return replace(self._step, hop_filters=(self._hop_filter(None, found),))
+        found = list(_implied_conditions(self._following, self._simplifier, self._analyzer, self._is_worth_copying))
         depths: list[int | None] = [*sorted({one.depth for one in found if one.depth is not None})]
         if any(one.depth is None for one in found):
             depths.append(None)
@@ -171,19 +238,8 @@ class _TraversalPlanner:
 
     # Conditions
 
-    def _hop_conditions(self) -> Iterator[HopCondition]:
-        steps = list(takewhile(lambda one: isinstance(one, Filter | Compute) and not has_effect(one), self._following))
-        computed = frozenset[int]().union(*map(defined_variables, steps))
-        filters = [self._simplifier.condition(one.condition) for one in steps if isinstance(one, Filter)]
-        if not filters:
-            return
-        analyzer = PathAnalyzer(self._step, self._edge, self._depth_max())
-        for condition in [part for one in filters for part in conjuncts(one)]:
-            is_known = computed.isdisjoint(used_variables(condition)) and can_copy(condition)
-            found = list(filter(self._is_worth_copying, analyzer.implied_by(condition))) if is_known else []
-            if not found and warnings_fail():
-                return  # it may guard a later comparison against mistyped values
-            yield from found
+    def _analyzer(self) -> PathAnalyzer:
+        return PathAnalyzer(self._step, self._edge, self._depth_max())
 
     def _is_worth_copying(self, one: HopCondition) -> bool:
         """A copy repeats the warnings of its condition, which only an index makes up for."""

@@ -1,4 +1,4 @@
-"""Parses FOR over a graph: traversals and path searches."""
+"""Parses FOR over a graph: traversals, path searches and algorithms."""
 
 from __future__ import annotations
 
@@ -6,10 +6,21 @@ from typing import Any, Final
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.parser.clauses import options, span
-from themis_server.query.parser.keywords import DIRECTIONS, PATH_KINDS
+from themis_server.query.parser.keywords import ALGORITHMS, DIRECTIONS, PATH_KINDS
 from themis_server.query.parser.names import NAMES, collection, variable
 from themis_server.query.parser.token_stream import TokenStream
-from themis_server.query.tree import Array, Bind, Edges, Expression, Literal, Object, Paths, Subquery, Traverse
+from themis_server.query.tree import (
+    Algorithm,
+    Array,
+    Bind,
+    Edges,
+    Expression,
+    Literal,
+    Object,
+    Paths,
+    Subquery,
+    Traverse,
+)
 
 _NO_DEPTHS: Final = (Subquery, Array, Object)
 
@@ -58,6 +69,32 @@ def graph_loop(reader: TokenStream, variables: tuple[str, ...], depth: Expressio
     )  # fmt: skip
 
 
+def at_algorithm(reader: TokenStream) -> bool:
+    """Whether the source of a FOR is a graph algorithm."""
+    return reader.kind == "name" and reader.kinds[reader.index + 1] == "(" and any(map(reader.at_keyword, ALGORITHMS))
+
+
+def algorithm_loop(reader: TokenStream, variables: tuple[str, ...], at: int) -> Algorithm:
+    """Parse what follows `FOR variables IN`, from the name of the algorithm on."""
+    kind: Any = str(reader.values[reader.index]).upper()
+    if len(variables) > len(outputs := ("vertex", "value")):
+        detail = f"this FOR takes at most {len(outputs)} variables ({', '.join(outputs)}), got {len(variables)}"
+        raise QueryError(Number.PARSE, detail, at)
+    reader.index += 2
+    direction = _direction(reader)
+    graph, edges = _graph(reader)
+    reader.expect(")", '")"; options follow it, as in OPTIONS {name: value}')
+    return Algorithm(
+        kind=kind, variables=variables, direction=direction, graph=graph, edges=edges, options=options(reader), at=at
+    )
+
+
+def _direction(reader: TokenStream) -> Any:
+    """Parse an optional direction."""
+    kind = reader.kind
+    return kind if kind in DIRECTIONS and reader.accept(kind) else None
+
+
 def _depths(depth: Expression | None) -> tuple[Expression | None, Expression | None]:
     if depth is None:
         return None, None
@@ -77,11 +114,7 @@ def _graph(reader: TokenStream) -> tuple[Expression | None, tuple[Edges, ...]]:
         raise reader.unexpected_as_name("a graph name")
     edges: list[Edges] = []
     while True:
-        at = reader.at
-        direction: Any = None
-        if reader.kind in DIRECTIONS:
-            direction = reader.kind
-            reader.index += 1
+        at, direction = reader.at, _direction(reader)
         edges.append(Edges(collection=collection(reader), direction=direction, at=at))
         if not reader.accept(","):
             return None, tuple(edges)

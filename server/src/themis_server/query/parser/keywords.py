@@ -12,6 +12,8 @@ OPERATIONS: Final = (
 
 DIRECTIONS: Final = ("OUTBOUND", "INBOUND", "ANY")
 PATH_KINDS: Final = ("SHORTEST_PATH", "ALL_SHORTEST_PATHS", "K_SHORTEST_PATHS", "K_PATHS")
+ALGORITHMS: Final = ("PAGERANK", "WEAK_COMPONENTS", "STRONG_COMPONENTS", "LABEL_PROPAGATION")
+"""Ordinary names, except after the IN of a FOR and before a parenthesis."""
 
 RESERVED_WORDS: Final = frozenset(
     (

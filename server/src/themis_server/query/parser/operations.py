@@ -9,13 +9,14 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.parser.clauses import assignments, limits, options
 from themis_server.query.parser.destructuring import PATTERNS, target
 from themis_server.query.parser.expressions import expression
-from themis_server.query.parser.graph import graph_loop
+from themis_server.query.parser.graph import algorithm_loop, at_algorithm, graph_loop
 from themis_server.query.parser.keywords import DIRECTIONS
 from themis_server.query.parser.modifications import insert, remove, update, upsert
 from themis_server.query.parser.names import collection, variable
 from themis_server.query.parser.syntax_errors import FOLLOWING_KEYWORDS
 from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.tree import (
+    Algorithm,
     Assign,
     Bind,
     BindCollection,
@@ -40,7 +41,7 @@ from themis_server.query.tree import (
     Window,
 )
 
-_LOOPS: Final = (For, Traverse, Paths)
+_LOOPS: Final = (For, Traverse, Paths, Algorithm)
 _MODIFICATIONS: Final = (Insert, Update, Remove, Upsert)
 
 
@@ -102,11 +103,14 @@ def _for(reader: TokenStream) -> list[Operation]:
     while not is_pattern and reader.accept(","):
         names.append(variable(reader))
     reader.expect("IN", "IN and a collection or array")
-    source = None if reader.kind in DIRECTIONS else expression(reader)
+    is_algorithm = at_algorithm(reader)
+    source = None if is_algorithm or reader.kind in DIRECTIONS else expression(reader)
     if source is None or reader.kind in DIRECTIONS:
         if is_pattern:
             raise QueryError(Number.PARSE, "a graph FOR cannot use a destructuring pattern: use LET instead", at)
-        return [graph_loop(reader, tuple(names), source, at)]
+        return [
+            algorithm_loop(reader, tuple(names), at) if is_algorithm else graph_loop(reader, tuple(names), source, at)
+        ]
     if len(names) > 1:
         detail = "only a graph FOR takes several variables, and it needs a direction: OUTBOUND, INBOUND or ANY"
         raise QueryError(Number.PARSE, detail, reader.at)

@@ -16,6 +16,7 @@ from themis_server.query.planner.steps import (
     Modify,
     OrderingCheck,
     Parameter,
+    PathSearch,
     RowKeys,
     Scan,
     ScriptStatement,
@@ -63,6 +64,8 @@ def defined_variables(step: Step) -> frozenset[int]:
     match step:
         case Scan(variable) | Unnest(variable) | Compute(variable) | SourceTracking(variable):
             return frozenset({variable.id})
+        case PathSearch():
+            return frozenset({variable.id for variable in (*step.variables, *step.hop_variables)})
         case GraphSearch(variables=variables):
             pruned = step.pruned if isinstance(step, Traversal) else None
             return frozenset({variable.id for variable in (*variables, pruned) if variable is not None})
@@ -80,8 +83,14 @@ def defined_variables(step: Step) -> frozenset[int]:
 
 def hop_conditions(step: GraphSearch) -> list[Node]:
     """Return the conditions that a search applies to single edges and vertices."""
-    filters = step.hop_filters if isinstance(step, Traversal) else ()
-    return [condition for one in filters for condition in (*one.on_edge, *one.on_vertex, one.targets) if condition]
+    return [part for one in step.hop_filters for part in (*one.on_edge, *one.on_vertex, one.targets) if part]
+
+
+def hop_variables(step: GraphSearch) -> tuple[Variable, ...]:
+    """Return the variables for the vertex and the edge in those conditions, as far as the search has them."""
+    if isinstance(step, PathSearch):
+        return step.hop_variables
+    return step.variables[:2] if isinstance(step, Traversal) else ()
 
 
 def used_variables(node: Node) -> frozenset[int]:

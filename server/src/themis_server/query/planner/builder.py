@@ -42,6 +42,7 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.run import Run
 from themis_server.query.tree import (
+    Algorithm,
     Assign,
     BindCollection,
     Call,
@@ -145,6 +146,8 @@ class PlanBuilder:
                 return [self._graphs.traversal(operation)]
             case Paths():
                 return [self._graphs.paths(operation)]
+            case Algorithm():
+                return [self._graphs.algorithm(operation)]
 
     def _for(self, operation: For) -> list[Step]:
         source, search = operation.source, operation.search

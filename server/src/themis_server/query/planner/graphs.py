@@ -1,24 +1,41 @@
-"""Plans traversals and path searches: resolves their edge collections and reads their options."""
+"""Plans traversals, path searches and algorithms: resolves their edge collections and reads their options."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from typing import Final, Literal, TypeAlias
 
+from msgspec.structs import replace
+
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.planner.graph_options import EdgeSource
 from themis_server.query.planner.options import OptionsParser
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.resolver import CollectionResolver
 from themis_server.query.planner.scopes import Scopes
-from themis_server.query.planner.steps import EdgeSource, PathSearch, Traversal, Variable
+from themis_server.query.planner.steps import GraphAlgorithm, PathSearch, Traversal, Variable
 from themis_server.query.store import Collection, Graph
-from themis_server.query.tree import Bind, BindCollection, Expression, Name, Node, Paths, Traverse
+from themis_server.query.tree import (
+    Algorithm,
+    Attribute,
+    Bind,
+    BindCollection,
+    Expression,
+    Member,
+    Name,
+    Node,
+    Object,
+    Paths,
+    Traverse,
+)
 from themis_server.query.tree import Literal as LiteralNode
 
 Direction: TypeAlias = Literal["OUTBOUND", "INBOUND", "ANY"]
 
 _MODEL: Final = "graph"
 _ONE: Final = LiteralNode(value=1)
+_NULL: Final = LiteralNode(value=None)
+_UNDIRECTED: Final = ("WEAK_COMPONENTS", "LABEL_PROPAGATION")
 
 
 class GraphSearchBuilder:
@@ -42,7 +59,9 @@ class GraphSearchBuilder:
         """Return the step of a traversal."""
         start, (low, high) = self._resolve(operation.start), self._depths(operation)
         options = self._options.parse_traversal(operation.options)
-        sources = self._restrict(self._edge_sources(operation), options.edge_collections, operation)
+        sources = self._restrict(
+            self._edge_sources(operation, operation.direction), options.edge_collections, operation
+        )
         for name in options.walk.vertex_collections:
             self._check_vertex_collection(name, operation)
         variables = self._declare_variables(operation)
@@ -56,6 +75,7 @@ class GraphSearchBuilder:
             low=low,
             high=high,
             edge_weight=options.edge_weight,
+            prefilter=options.prefilter,
             options=options.walk,
             prune=prune,
             pruned=pruned,
@@ -65,18 +85,46 @@ class GraphSearchBuilder:
     def paths(self, operation: Paths) -> PathSearch:
         """Return the step of a search between two vertices."""
         start, end, (low, high) = self._resolve(operation.start), self._resolve(operation.end), self._depths(operation)
-        weight = self._options.parse_path_search(operation.options, operation.kind)
-        sources = self._edge_sources(operation)
+        options = self._options.parse_path_search(operation.options, operation.kind)
+        sources = self._edge_sources(operation, operation.direction)
         return PathSearch(
             variables=self._declare_variables(operation),
             start=start,
             edge_sources=sources,
             low=low,
             high=high,
-            edge_weight=weight,
+            edge_weight=options.edge_weight,
+            prefilter=options.prefilter,
             kind=operation.kind,
             end=end,
             at=operation.at,
+        )
+
+    def algorithm(self, operation: Algorithm) -> GraphAlgorithm:
+        """Return the step of an algorithm over a whole graph."""
+        kind, at = operation.kind, operation.at
+        constant, given = _split_sources(operation.options)
+        options, weight, within = self._options.parse_algorithm(constant, kind)
+        start = self._resolve(given) if options.is_personalized else _NULL
+        sources = self._edge_sources(operation, operation.direction or ("ANY" if kind in _UNDIRECTED else "OUTBOUND"))
+        if kind in _UNDIRECTED and any(source.direction != "ANY" for source in sources):
+            raise QueryError(Number.BAD_PARAMETER, f"{kind} follows edges both ways; remove the direction", at)
+        if within is None:
+            within = () if operation.graph is None else self._graph(operation.graph).vertices
+        for name in within:
+            self._check_vertex_collection(name, operation)
+        collections = tuple([self._collections.for_read(Name(name=name, at=at)) for name in dict.fromkeys(within)])
+        return GraphAlgorithm(
+            variables=self._declare_variables(operation),
+            start=start,
+            edge_sources=sources,
+            low=_ONE,
+            high=_ONE,
+            edge_weight=weight,
+            kind=kind,
+            options=options,
+            vertex_collections=collections,
+            at=at,
         )
 
     def _depths(self, operation: Traverse | Paths) -> tuple[Node, Node]:
@@ -84,17 +132,17 @@ class GraphSearchBuilder:
         low = _ONE if operation.low is None else self._resolve(operation.low)
         return low, low if operation.high is None else self._resolve(operation.high)
 
-    def _declare_variables(self, operation: Traverse | Paths) -> tuple[Variable, ...]:
+    def _declare_variables(self, operation: Traverse | Paths | Algorithm) -> tuple[Variable, ...]:
         self._scopes.begin_loop()
         return tuple([self._scopes.declare(name, operation.at) for name in operation.variables])
 
     # Edge collections
 
-    def _edge_sources(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
+    def _edge_sources(self, operation: Traverse | Paths | Algorithm, direction: Direction) -> tuple[EdgeSource, ...]:
         if operation.graph is None:
-            return self._listed_sources(operation)
+            return self._listed_sources(operation, direction)
         edges = self._graph(operation.graph).edges
-        return tuple([self._edge_source(Name(name=name, at=operation.graph.at), operation.direction) for name in edges])
+        return tuple([self._edge_source(Name(name=name, at=operation.graph.at), direction) for name in edges])
 
     def _graph(self, node: Expression) -> Graph:
         name = self._parameters.literal(node, "a graph") if isinstance(node, Bind) else node
@@ -102,10 +150,10 @@ class GraphSearchBuilder:
             raise QueryError(Number.BIND_PARAMETER_TYPE, "GRAPH requires a graph name", node.at)
         return self._collections.graph(name.value, node.at)
 
-    def _listed_sources(self, operation: Traverse | Paths) -> tuple[EdgeSource, ...]:
+    def _listed_sources(self, operation: Traverse | Paths | Algorithm, direction: Direction) -> tuple[EdgeSource, ...]:
         found: dict[str, EdgeSource] = {}
         for edges in operation.edges:
-            source = self._edge_source(edges.collection, edges.direction or operation.direction)
+            source = self._edge_source(edges.collection, edges.direction or direction)
             same = found.setdefault(source.collection.name, source)
             if same.direction != source.direction:
                 raise QueryError(
@@ -140,7 +188,7 @@ class GraphSearchBuilder:
                 )
         return tuple([source for source in sources if not names or source.collection.name in names])
 
-    def _check_vertex_collection(self, name: str, operation: Traverse) -> None:
+    def _check_vertex_collection(self, name: str, operation: Traverse | Algorithm) -> None:
         if operation.graph is not None and name not in (graph := self._graph(operation.graph)).vertices:
             raise QueryError(
                 Number.GRAPH_VERTEX_COLLECTION_NOT_FOUND,
@@ -148,3 +196,13 @@ class GraphSearchBuilder:
                 operation.at,
             )
         self._collections.require(Name(name=name, at=operation.at))
+
+
+def _split_sources(options: Node | None) -> tuple[Node | None, Node]:
+    """Return the options with null for `sources`, which alone need not be constant, and the expression for those."""
+    members = options.members if isinstance(options, Object) else ()
+    for at, member in reversed(list(enumerate(members))):
+        match options, member:
+            case Object(), Member(LiteralNode("sources") as key, value):
+                return replace(options, members=(*members[:at], Member(key, _NULL), *members[at + 1 :])), value
+    return options, Attribute(of=options or _NULL, name="sources")

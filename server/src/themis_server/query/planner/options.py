@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from difflib import get_close_matches
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.constants import ConstantFolder
-from themis_server.query.planner.steps import EdgeWeight, ModifyOptions, WalkOptions
+from themis_server.query.planner.graph_options import AlgorithmOptions, EdgeWeight, WalkOptions
+from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.tree import Node
 
 _HINTS: Final = frozenset(
@@ -33,8 +34,20 @@ _TRAVERSAL_OPTIONS: Final = _WEIGHT_OPTIONS | {
     "uniqueEdges",
     "edgeCollections",
     "vertexCollections",
+    "prefilter",
 }
-_WEIGHTED_SEARCHES: Final = ("SHORTEST_PATH", "K_SHORTEST_PATHS")
+_PATH_OPTIONS: Final = {
+    "SHORTEST_PATH": _WEIGHT_OPTIONS,
+    "K_SHORTEST_PATHS": _WEIGHT_OPTIONS | {"prefilter"},
+    "ALL_SHORTEST_PATHS": frozenset({"prefilter"}),
+    "K_PATHS": frozenset({"prefilter"}),
+}
+_ALGORITHM_OPTIONS: Final = {
+    "PAGERANK": _WEIGHT_OPTIONS | {"vertexCollections", "maxIterations", "damping", "tolerance", "sources"},
+    "LABEL_PROPAGATION": _WEIGHT_OPTIONS | {"vertexCollections", "maxIterations"},
+    "WEAK_COMPONENTS": frozenset({"vertexCollections"}),
+    "STRONG_COMPONENTS": frozenset({"vertexCollections"}),
+}
 _ORDERS: Final = ("dfs", "bfs", "weighted")
 _OVERWRITES: Final = ("conflict", "ignore", "update", "replace")
 _INSERTING: Final = ("INSERT", "UPSERT")
@@ -46,6 +59,23 @@ class TraversalOptions(NamedTuple):
     walk: WalkOptions
     edge_weight: EdgeWeight | None
     edge_collections: tuple[str, ...]
+    prefilter: bool
+
+
+class PathOptions(NamedTuple):
+    """The options of a path search."""
+
+    edge_weight: EdgeWeight | None
+    prefilter: bool
+
+
+class AlgorithmSettings(NamedTuple):
+    """The options of a graph algorithm."""
+
+    options: AlgorithmOptions
+    edge_weight: EdgeWeight | None
+    vertex_collections: tuple[str, ...] | None
+    """None if the option is not given."""
 
 
 class OptionsParser:
@@ -78,13 +108,36 @@ class OptionsParser:
         if walk.unique_vertices == "global" and walk.order == "dfs":
             raise QueryError(Number.BAD_PARAMETER, 'uniqueVertices "global" requires the order "bfs" or "weighted"', at)
         weight, edges = _edge_weight(options, at), _names(options, "edgeCollections", at)
-        return TraversalOptions(walk, weight if walk.order == "weighted" else None, edges)
+        prefilter = _flag(options, "prefilter", at, default=False)
+        return TraversalOptions(walk, weight if walk.order == "weighted" else None, edges, prefilter)
 
-    def parse_path_search(self, node: Node | None, kind: str) -> EdgeWeight | None:
-        """Return the edge weights of a path search; None if it is unweighted."""
-        options = self._read(node, _WEIGHT_OPTIONS if kind in _WEIGHTED_SEARCHES else frozenset(), kind)
-        weight = _edge_weight(options, node.at if node is not None else 0)
-        return weight if weight.attribute else None
+    def parse_path_search(self, node: Node | None, kind: str) -> PathOptions:
+        """Return the options of a path search."""
+        options = self._read(node, _PATH_OPTIONS[kind], kind)
+        at = node.at if node is not None else 0
+        weight = _edge_weight(options, at)
+        return PathOptions(weight if weight.attribute else None, _flag(options, "prefilter", at, default=False))
+
+    def parse_algorithm(self, node: Node | None, kind: str) -> AlgorithmSettings:
+        """Return the options of a graph algorithm."""
+        options, default = self._read(node, _ALGORITHM_OPTIONS[kind], kind), AlgorithmOptions()
+        at = node.at if node is not None else 0
+
+        def number(name: str, default: float, is_valid: Callable[[float], bool], rule: str) -> float:
+            value = options.get(name, default)
+            if isinstance(value, bool) or not isinstance(value, int | float) or not is_valid(value):
+                raise QueryError(Number.BAD_PARAMETER, f"{name} must be {rule}, not {value!r:.40}", at)
+            return float(value)
+
+        iterations = number("maxIterations", default.iterations_max, lambda n: n >= 1 and not n % 1, "an integer >= 1")
+        found = AlgorithmOptions(
+            damping=number("damping", default.damping, lambda n: 0 <= n < 1, "a number >= 0 and < 1"),
+            tolerance=number("tolerance", default.tolerance, lambda n: n > 0, "a number > 0"),
+            iterations_max=int(iterations),
+            is_personalized="sources" in options,
+        )
+        within = _names(options, "vertexCollections", at) if "vertexCollections" in options else None
+        return AlgorithmSettings(found, _edge_weight(options, at) if _WEIGHT_OPTIONS & set(options) else None, within)
 
     def parse_modify(self, node: Node | None, operation: str, *, replaces: bool = False) -> ModifyOptions:
         """Return the options of a write operation; `replaces`: it replaces entire documents."""

@@ -46,6 +46,7 @@ from themis_server.query.planner.steps import (
     Collect,
     CollectionName,
     Compute,
+    GraphAlgorithm,
     GraphSearch,
     Group,
     Modify,
@@ -160,13 +161,16 @@ class ReferenceEquality:
         edge = union([of_document(one.collection) for one in step.edge_sources])
         path = nested(nested(vertex), "vertices") | nested(nested(edge), "edges")
         is_path_only = isinstance(step, PathSearch) and step.kind != "SHORTEST_PATH"
-        for variable, lineage in zip(step.variables, [path] if is_path_only else [vertex, edge, path], strict=False):
+        outputs = [vertex, NO_REFERENCE] if isinstance(step, GraphAlgorithm) else [vertex, edge, path]
+        for variable, lineage in zip(step.variables, [path] if is_path_only else outputs, strict=False):
             self._variables[variable.id] = lineage
 
     def _vertex_collections(self, step: GraphSearch) -> Sequence[str]:
         """Return those that the options of a search, or its named graph, list."""
         if isinstance(step, Traversal) and step.options.vertex_collections:
             return step.options.vertex_collections
+        if isinstance(step, GraphAlgorithm) and step.vertex_collections:
+            return [one.name for one in step.vertex_collections]
         edges = {one.collection.name for one in step.edge_sources}
         graphs = [one for one in self._collections.graphs.values() if one is not None and edges <= set(one.edges)]
         return [name for graph in graphs for name in graph.vertices]

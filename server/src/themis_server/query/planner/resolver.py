@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Function
+from themis_server.query.parser.keywords import ALGORITHMS
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.scopes import Scopes
 from themis_server.query.planner.steps import Block, CollectionName, Subplan
@@ -197,6 +198,9 @@ def function_of(node: Call) -> Function:
     if function is None:
         if "::" in node.name:
             raise QueryError(Number.FUNCTION_NOT_FOUND, f"unknown user function {node.name}", node.at)
+        if node.name in ALGORITHMS:
+            detail = f"{node.name} is not a function, but the source of a loop: FOR vertex, value IN {node.name}(edges)"
+            raise QueryError(Number.FUNCTION_NAME_UNKNOWN, detail, node.at)
         close = get_close_matches(node.name, FUNCTIONS, 1, 0.7)
         hint = f"; did you mean {close[0]}?" if close else ""
         raise QueryError(Number.FUNCTION_NAME_UNKNOWN, f"unknown function {node.name}{hint}", node.at)

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Final
 
+from themis_server.query.planner.analysis import hop_variables
 from themis_server.query.planner.revision_taint import (
     ANY_ATTRIBUTE,
     ANY_ELEMENT,
@@ -36,6 +37,7 @@ from themis_server.query.planner.steps import (
     Collect,
     Compute,
     Filter,
+    GraphAlgorithm,
     GraphSearch,
     Group,
     IntoField,
@@ -228,12 +230,15 @@ class _Analysis:
                 return CLEAN
             case Scan() if node.is_volatile or self.reads_uncommitted:
                 self._variables[node.variable.id] = self._read(node.collection.name)
+            case GraphAlgorithm(variables=variables):
+                self._variables.update(zip([one.id for one in variables], [self._read(), CLEAN], strict=False))
             case GraphSearch():
                 documents = self._read()
                 path = nested(nested(documents), "vertices") | nested(nested(documents), "edges")
                 is_path_only = isinstance(node, PathSearch) and node.kind != "SHORTEST_PATH"
                 taints = [path] if is_path_only else [documents, documents, path]
                 self._variables.update(zip([one.id for one in node.variables], taints, strict=False))
+                self._variables.update({one.id: documents for one in hop_variables(node)})
         return opaque(level_of(self._operands(node)))
 
     def _read(self, collection: str | None = None) -> Taint:

@@ -13,6 +13,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.query.planner.graph_options import AlgorithmOptions, EdgeSource, EdgeWeight, WalkOptions
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
 from themis_server.query.values.canonical import Conversion, Form
@@ -327,37 +328,6 @@ class Unnest(Step, frozen=True):
     source: Node
 
 
-class EdgeSource(Node, frozen=True):
-    """An edge collection and its direction: `_from` to `_to` (OUTBOUND), the reverse (INBOUND), or both."""
-
-    collection: Collection
-    direction: OneOf["OUTBOUND", "INBOUND", "ANY"]
-    from_index: Index | None = None
-    """The index for a vertex's outgoing edges, if one exists and the search needs it; `to_index` for incoming ones."""
-    to_index: Index | None = None
-    from_route: IndexRoute | None = None
-    """Set if `from_index` is global."""
-    to_route: IndexRoute | None = None
-
-
-class EdgeWeight(Node, frozen=True):
-    """The weight of an edge: a numeric attribute, with a default for edges that lack it."""
-
-    attribute: str
-    """If empty, every edge has the default weight."""
-    default: float = 1
-
-
-class WalkOptions(Node, frozen=True):
-    """The visiting order and uniqueness constraints of a traversal."""
-
-    order: OneOf["dfs", "bfs", "weighted"] = "dfs"
-    unique_vertices: OneOf["none", "path", "global"] = "none"
-    unique_edges: OneOf["none", "path"] = "path"
-    vertex_collections: tuple[str, ...] = ()
-    """Only vertices of these collections are visited; if empty, of any."""
-
-
 class HopOrigin(Node, frozen=True):
     """In an `EdgeLookup`, the canonical reference of the vertex whose edges are read."""
 
@@ -371,7 +341,7 @@ class EdgeLookup(Node, frozen=True):
 
 
 class HopFilter(Node, frozen=True):
-    """Conditions on a traversal's edge and vertex variables, without which a path is neither returned nor extended."""
+    """Conditions on a search's edge and vertex variables, without which a path is neither returned nor extended."""
 
     depth: int | None
     """None: every depth from 1 on that has no filter of its own. That filter comes last."""
@@ -391,6 +361,9 @@ class GraphSearch(Step, frozen=True, kw_only=True):
     low: Node
     high: Node
     edge_weight: EdgeWeight | None = None
+    hop_filters: tuple[HopFilter, ...] = ()
+    prefilter: bool = False
+    """Whether the ALL and NONE filters that follow define the graph, so that `hop_filters` may change the result."""
 
 
 class Traversal(GraphSearch, frozen=True, kw_only=True):
@@ -401,7 +374,8 @@ class Traversal(GraphSearch, frozen=True, kw_only=True):
     """Paths are not extended where this is true."""
     pruned: Variable | None = None
     """Receives the value of `prune`."""
-    hop_filters: tuple[HopFilter, ...] = ()
+    may_lose_vertices: bool = False
+    """Whether a later filter rejects paths, while only the first path to each vertex is found."""
     join_lookups: tuple[EdgeLookup, ...] = ()
     """If its depth is at most 1 and an ordered scan can stop early: one for every source and direction."""
 
@@ -411,6 +385,17 @@ class PathSearch(GraphSearch, frozen=True, kw_only=True):
 
     kind: OneOf["SHORTEST_PATH", "ALL_SHORTEST_PATHS", "K_SHORTEST_PATHS", "K_PATHS"]
     end: Node
+    hop_variables: tuple[Variable, ...] = ()
+    """The vertex and the edge in its only hop filter, which applies to every depth and to both ends."""
+
+
+class GraphAlgorithm(GraphSearch, frozen=True, kw_only=True):
+    """Produces a row per vertex of a whole graph. `start` has the sources of a personalized PageRank."""
+
+    kind: OneOf["PAGERANK", "WEAK_COMPONENTS", "STRONG_COMPONENTS", "LABEL_PROPAGATION"]
+    options: AlgorithmOptions
+    vertex_collections: tuple[Collection, ...]
+    """Their documents are the vertices; without any, the ends of the edges are."""
 
 
 class Filter(Step, frozen=True):
