@@ -134,7 +134,7 @@ class Adapter:
         if options.pop("busy_thread_pool", False):
             release = self._pool_releases[command["client"]] = threading.Event()
             for _ in range(_EXECUTOR_THREADS_MAX):
-                self._loop.call_soon_threadsafe(self._loop.run_in_executor, None, release.wait)
+                self._loop.call_soon_threadsafe(lambda: self._loop.run_in_executor(None, release.wait))
         kind = {"sync": ThemisClient, "async": AsyncThemisClient}[mode]
         self._clients[command["client"]] = (mode, kind(**client_options(options, mode, hooks)), recorder)
         self._succeed(ident, {})
