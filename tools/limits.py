@@ -184,8 +184,9 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "fields of a point in line protocol; in JSON only the body is limited", "timeseries.line_values:FIELDS_MAX"
         ),
         Limit("lines times fields of the sparse series in a request", "timeseries.line_values:SPARSE_CELLS_MAX"),
-        Limit("series that one query reads", "gateway.series.reader:SERIES_MAX"),
-        Limit("stored points that one query reads", "gateway.series.reader:_BYTES_MAX", "bytes"),
+        Limit("series that one query reads", "gateway.series.selection:SERIES_MAX"),
+        Limit("memory of one query", "query.memory_bytes_max", "bytes"),
+        Limit("cached tag postings of a node", "gateway.series.selection:POSTINGS_BYTES_MAX", "bytes"),
         Limit("fields that aggregated series lack of each other's", "gateway.series.executor:MISSING_FIELDS_MAX"),
         Limit("windows that a fill makes", "timeseries.grids:WINDOWS_MAX"),
         Limit("aggregates of one query", "PointsQuery/aggregates/maxItems"),

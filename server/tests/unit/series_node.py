@@ -7,9 +7,11 @@ from typing import Any
 
 import msgspec
 import orjson
+import pytest
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.series import source
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
@@ -17,10 +19,19 @@ from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.observability import definitions
 from themis_server.observability.metrics import Counter
 from themis_server.shard.point_compaction import PointCompactor
+from themis_server.timeseries import percentiles, reading, windows
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json
 
 DAY_MS = 86_400_000
+
+
+def lower_thresholds(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make every stored row a page, every day of a series a chunk, and merge window states whenever they double."""
+    monkeypatch.setattr(source, "_PAGE_BYTES_MAX", 1)
+    monkeypatch.setattr(reading, "CHUNK_BYTES", 1)
+    monkeypatch.setattr(windows, "_UNMERGED_SHARE", 1 << 40)
+    monkeypatch.setattr(percentiles, "BATCH_VALUES", 3)
 
 
 class SeriesNode(InProcess):
@@ -29,6 +40,7 @@ class SeriesNode(InProcess):
     def __init__(self) -> None:
         super().__init__()
         self.expired = Counter(definitions.POINTS_DROPPED)
+        self._executor: SeriesExecutor | None = None
 
     def appending(self, part_bytes_max: int = 1 << 20) -> PointWriter:
         """Return what appends points."""
@@ -47,8 +59,9 @@ class SeriesNode(InProcess):
     async def find(self, collection: str, **options: Any) -> list[dict[str, Any]]:
         """Return series as the API does."""
         options |= {name: options[name] * 10**6 for name in ("start", "end") if name in options}
-        found, _ = await self.asking().run(
-            BACKGROUND, SeriesRequest(namespace="app", collection=collection, tags={}, **options)
+        self._executor = self._executor or self.asking()  # it keeps its caches
+        found, _ = await self._executor.run(
+            BACKGROUND, SeriesRequest(namespace="app", collection=collection, **{"tags": {}} | options)
         )
         series: list[dict[str, Any]] = orjson.loads(as_json(found, "ms"))["series"]
         return series

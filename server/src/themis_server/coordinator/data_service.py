@@ -17,12 +17,13 @@ from themis_server.coordinator.committer import Committer, DocumentCheck
 from themis_server.coordinator.fallback_snapshot import FallbackSnapshot
 from themis_server.coordinator.fragments import FragmentRunner, Fragments, shards_by_node
 from themis_server.coordinator.locks import HeldLocks, LockManager
+from themis_server.coordinator.point_cursors import PointCursors
 from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.statistics_requests import read_statistics
-from themis_server.coordinator.unlocked_reads import UnlockedReadValidator, series_request
+from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
@@ -47,7 +48,6 @@ from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
-from themis_server.timeseries.json_output import as_json
 from themis_server.worker.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
 from themis_server.worker.messages import (
     CountEntities,
@@ -194,7 +194,9 @@ class QueryDataService:
         self.earned_s = 0.0
         """What its progress has added to its time limit."""
         self._writing = asyncio.Lock()
-        unlocked = UnlockedReadValidator(services.gateway.resolver, services.series, reads.context)
+        memory_bytes_max = request.memory_bytes_max
+        self._point_cursors = PointCursors(services.series, reads, memory_bytes_max)
+        unlocked = UnlockedReadValidator(services.gateway.resolver, services.series, reads.context, memory_bytes_max)
         self.transaction = Committer(
             services.gateway, services.check_document, reads.context, unlocked, is_serializable=request.validates_reads
         )
@@ -274,6 +276,7 @@ class QueryDataService:
         for fragments in filter(None, (self._fragments, self._search)):
             fragments.close()
         self.columns.close()
+        self._point_cursors.close()
 
     async def serve(self, request: Request) -> Reply | ErrorReply:
         """Handle a request of the worker."""
@@ -467,16 +470,9 @@ class QueryDataService:
     async def _predict_routing(self, request: RoutingRequest) -> PredictedRouting:
         return predict(request.pattern, request.targets, self.reads, self._services.gateway)
 
-    async def _points(self, request: ReadPoints) -> bytes:
+    async def _points(self, request: ReadPoints) -> tuple[bytes, bool]:
         self.leave_view("it reads points")
-        collection, wanted = request.collection, request.wanted
-        context = msgspec.structs.replace(self.reads.context, consistency=self.reads.consistency_of(collection.id))
-        found, provenance = await self._services.series.run(
-            context, series_request(collection.namespace, collection.name, wanted)
-        )
-        self.reads.advance(provenance)
-        self.reads.provenance.merge(provenance)
-        return await asyncio.to_thread(as_json, found, wanted.unit)
+        return await self._point_cursors.next_page(request)
 
     # Writing
 

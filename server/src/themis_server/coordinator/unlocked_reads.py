@@ -6,6 +6,7 @@ The commit repeats them while it holds all its locks. Equal results show what he
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 
 import msgspec
 
@@ -18,13 +19,17 @@ from themis_server.query.store import SeriesPoints, SeriesQuery
 from themis_server.query.transactions.reads import PointsRead, StatementReads, points_digest
 from themis_server.shard.read_guard import STRONG
 from themis_server.timeseries.json_output import as_json
+from themis_server.timeseries.points import Series
+from themis_server.timeseries.times import Unit
 
 
 class _SeriesResult(msgspec.Struct):
     series: list[SeriesPoints]
 
 
-def series_request(namespace: str, collection: str, wanted: SeriesQuery) -> executor.SeriesRequest:
+def series_request(
+    namespace: str, collection: str, wanted: SeriesQuery, memory_bytes_max: int
+) -> executor.SeriesRequest:
     """Return the request for a call of `POINTS()`."""
     return executor.SeriesRequest(
         namespace=namespace,
@@ -38,16 +43,20 @@ def series_request(namespace: str, collection: str, wanted: SeriesQuery) -> exec
         fill=wanted.fill,
         by=wanted.by,
         zone=wanted.zone,
+        memory_bytes_max=memory_bytes_max,
     )
 
 
 class UnlockedReadValidator:
     """Repeats the reads of one query."""
 
-    def __init__(self, resolver: Resolver, series: executor.SeriesExecutor, context: RequestContext) -> None:
+    def __init__(
+        self, resolver: Resolver, series: executor.SeriesExecutor, context: RequestContext, memory_bytes_max: int
+    ) -> None:
         self._resolver = resolver
         self._series = series
         self._context = context
+        self._memory_bytes_max = memory_bytes_max
 
     async def changed(self, reads: StatementReads) -> str:
         """Return the name of something whose result differs; empty if there is none."""
@@ -72,6 +81,14 @@ class UnlockedReadValidator:
 
     async def _digest(self, read: PointsRead) -> int:
         context = RequestContext(STRONG, self._context.deadline_s, self._context.principal)
-        found, _ = await self._series.run(context, series_request(read.namespace, read.name, read.query))
-        json = await asyncio.to_thread(as_json, found, read.query.unit)
-        return points_digest(msgspec.json.decode(json, type=_SeriesResult).series)
+        request = series_request(read.namespace, read.name, read.query, self._memory_bytes_max)
+        cursor, _ = await self._series.open(context, request)
+        digest = pages = 0
+        while not cursor.is_finished and (not read.pages or pages < read.pages):
+            digest = await asyncio.to_thread(_page_digest, await cursor.next_page(), read.query.unit, digest)
+            pages += 1
+        return digest
+
+
+def _page_digest(page: Sequence[Series], unit: Unit, earlier: int) -> int:
+    return points_digest(msgspec.json.decode(as_json(page, unit), type=_SeriesResult).series, earlier)

@@ -431,6 +431,6 @@ class Store(Protocol):
         """Count the entities of a collection."""
         ...
 
-    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
-        """Read points of time series."""
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
+        """Read points of time series lazily, in at least one page. A series may continue on the next."""
         ...

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -14,7 +15,9 @@ from themis_server.storage.engine import BatchReader, Reader, require_short_scan
 from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, CorruptPoints, check, filter_row
 
 _SEEK_SERIES_MAX: Final = 50
-"""Up to this many series are looked up individually; for more, whole buckets are scanned."""
+"""Up to this many series are looked up individually; for more, buckets are scanned."""
+_SLICE_ROWS: Final = 16
+"""After this many rows, such a scan seeks the next wanted series."""
 _COLLECTION_MAX: Final = 0xFFFF_FFFF
 
 
@@ -54,7 +57,8 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
     begin = prefix + part.after + b"\0" if part.after else b""
     if not wanted or len(wanted) > _SEEK_SERIES_MAX:
         start = keys.points(group, collection, part.first, MULTI_SERIES, 0)
-        yield from engine.scan(max(start, begin), keys.points(group, collection, part.last + 1, MULTI_SERIES, 0))
+        start, end = max(start, begin), keys.points(group, collection, part.last + 1, MULTI_SERIES, 0)
+        yield from _skip_scan(engine, part, wanted, start, end) if wanted else engine.scan(start, end)
         return
     for bucket in _buckets(engine, part):
         for series in (MULTI_SERIES, *sorted(wanted)):
@@ -62,6 +66,23 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
             end = keys.after_prefix(start[:-8])
             if begin < end:
                 yield from engine.scan(max(start, begin), end)
+
+
+def _skip_scan(
+    engine: Reader, part: PointsPart, wanted: frozenset[bytes], start: bytes, end: bytes
+) -> Iterator[tuple[bytes, bytes]]:
+    ordered = [MULTI_SERIES, *sorted(wanted)]
+    while start < end:
+        last = None
+        for last, stored in engine.scan(start, end, _SLICE_ROWS):
+            yield last, stored
+        if last is None:
+            return
+        suffix = last[-POINTS_KEY_BYTES:]
+        bucket, series = int.from_bytes(suffix[:4]), suffix[4 : 4 + UUID_BYTES]
+        at = bisect_left(ordered, series)
+        following = (bucket, ordered[at]) if at < len(ordered) else (bucket + 1, MULTI_SERIES)
+        start = max(last + b"\0", keys.points(part.group, part.collection, *following, 0))
 
 
 def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
@@ -80,6 +101,11 @@ def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
 
 
 def _deleted(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterator[tuple[bytes, int]]:
+    if 0 < len(wanted) <= _SEEK_SERIES_MAX:
+        for series in wanted:
+            if (stored := engine.get(keys.points(part.group, part.collection, DELETED, series, 0))) is not None:
+                yield series, int.from_bytes(stored)
+        return
     start = keys.points(part.group, part.collection, DELETED, MULTI_SERIES, 0)
     for key, version in engine.scan(start, keys.points(part.group, part.collection, DELETED + 1, MULTI_SERIES, 0)):
         series = key[-POINTS_KEY_BYTES:][4 : 4 + UUID_BYTES]

@@ -1,9 +1,8 @@
-"""Aggregate functions over time windows, vectorized across all windows."""
+"""The aggregate functions of time windows, and their arithmetic, vectorized across all windows."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
 from functools import cached_property, reduce
 from typing import Any, Final
 
@@ -14,7 +13,6 @@ from themis_server.timeseries.grids import InvalidWindow
 
 _PERCENTILE: Final = re.compile(r"p([0-9]{1,2}(?:\.[0-9]{1,6})?|100)")
 _INT_MAX: Final = (1 << 63) - 1
-_FEW: Final = 24
 _SHORT: Final = 8
 
 
@@ -39,25 +37,19 @@ class Segments:
         return sums(self.values, self.starts, self.counts)
 
     @cached_property
-    def ordered(self) -> NDArray[Any]:
-        """The values, sorted within each segment."""
-        if len(self.starts) * _FEW > len(self.values):  # with this many segments, one global sort is cheaper
-            segment = np.repeat(np.arange(len(self.starts)), self.counts)
-            return self.values[np.lexsort((self.values, segment))]
-        ordered = self.values.copy()
-        for start, end in zip(self.starts.tolist(), [*self.starts[1:].tolist(), len(ordered)], strict=True):
-            ordered[start:end].sort()
-        return ordered
+    def squares(self) -> NDArray[Any]:
+        """The sum of the squared deviations from the mean of each segment."""
+        # Two passes: the sum-of-squares formula loses precision when the values are large.
+        off = self.values - np.repeat(narrow_sums(self.sums) / self.counts, self.counts)
+        return np.asarray(np.add.reduceat(off * off, self.starts))
 
 
 def sums(values: NDArray[Any], starts: NDArray[np.intp], counts: NDArray[np.int64]) -> NDArray[Any]:
-    """Return the sum of each segment; exact for integers, unless it overflows 64 bits and becomes a float64."""
+    """Return the sum of each segment; exact for integers, which become objects if they may exceed 64 bits."""
     if values.dtype.kind == "i" and len(values):
         largest = max(-int(values.min()), int(values.max()))
         if largest * int(counts.max()) > _INT_MAX:
-            exact = np.add.reduceat(values.astype(object), starts)
-            fits = all(-_INT_MAX <= number <= _INT_MAX for number in exact)
-            return exact.astype(np.int64 if fits else np.float64)
+            return np.asarray(np.add.reduceat(values.astype(object), starts))
     length = len(values) // max(len(starts), 1)
     if 1 < length <= _SHORT and (counts == length).all():
         # numpy's per-segment overhead dominates for so few values. This keeps its summation order and rounding.
@@ -65,41 +57,15 @@ def sums(values: NDArray[Any], starts: NDArray[np.intp], counts: NDArray[np.int6
     return np.asarray(np.add.reduceat(values, starts))
 
 
-def _average(segments: Segments) -> NDArray[Any]:
-    return np.asarray(segments.sums / segments.counts)
+def narrow_sums(exact: NDArray[Any]) -> NDArray[Any]:
+    """Return `sums` as 64-bit integers if all fit, otherwise as floats."""
+    if exact.dtype.kind != "O":
+        return exact
+    return exact.astype(np.int64 if all(-_INT_MAX <= number <= _INT_MAX for number in exact) else np.float64)
 
 
-def _stddev(segments: Segments) -> NDArray[Any]:
-    # Two passes: the sum-of-squares formula loses precision when the values are large.
-    off = segments.values - np.repeat(_average(segments), segments.counts)
-    return np.asarray(np.sqrt(np.add.reduceat(off * off, segments.starts) / segments.counts))
-
-
-def _percentile(segments: Segments, quantile: float) -> NDArray[Any]:
-    """Return the `quantile` of each segment by linear interpolation, as numpy and pandas do."""
-    rank = (segments.counts - 1) * quantile
-    below = np.floor(rank).astype(np.int64)
-    above = np.minimum(below + 1, segments.counts - 1)
-    low = segments.ordered[segments.starts + below].astype(np.float64)
-    high = segments.ordered[segments.starts + above].astype(np.float64)
-    between = np.where(np.isinf(low) | np.isinf(high), low + high, low + (high - low) * (rank - below))
-    return np.asarray(np.where((low == high) | (rank == below), low, between))
-
-
-Function = Callable[[Segments], NDArray[Any]]
-
-_ANY: Final[Mapping[str, Function]] = {
-    "count": lambda parts: parts.counts,
-    "first": lambda parts: parts.values[parts.starts],
-    "last": lambda parts: parts.values[parts.starts + parts.counts - 1],
-}
-_NUMBERS: Final[Mapping[str, Function]] = {
-    "sum": lambda parts: parts.sums,
-    "avg": _average,
-    "min": lambda parts: np.minimum.reduceat(parts.values, parts.starts),
-    "max": lambda parts: np.maximum.reduceat(parts.values, parts.starts),
-    "stddev": _stddev,
-}
+_ANY: Final = ("count", "first", "last")
+_NUMBERS: Final = ("sum", "avg", "min", "max", "stddev")
 COUNTER_FUNCTIONS: Final = ("rate", "increase", "delta")
 """Counter functions: they also need the preceding value, so they are computed per series."""
 
@@ -109,7 +75,7 @@ NAMES: Final = (*_ANY, *_NUMBERS, *COUNTER_FUNCTIONS)
 
 def check(name: str) -> None:
     """Raise `InvalidWindow` for an unknown aggregate."""
-    if name not in NAMES and _PERCENTILE.fullmatch(name) is None:
+    if name not in NAMES and not is_percentile(name):
         raise InvalidWindow(f"unknown aggregate {name[:64]!r}; available: {', '.join(NAMES)}, and p0 to p100")
 
 
@@ -118,11 +84,6 @@ def needs_numbers(name: str) -> bool:
     return name not in _ANY
 
 
-def function(name: str) -> Function:
-    """Return the implementation of an aggregate that is not in `COUNTER_FUNCTIONS`."""
-    if name in _ANY:
-        return _ANY[name]
-    if name in _NUMBERS:
-        return _NUMBERS[name]
-    quantile = float(name[1:]) / 100
-    return lambda segments: _percentile(segments, quantile)
+def is_percentile(name: str) -> bool:
+    """Return whether an aggregate is one of p0 to p100."""
+    return _PERCENTILE.fullmatch(name) is not None

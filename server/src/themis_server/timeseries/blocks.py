@@ -9,7 +9,7 @@ versions, so the leader builds each block once and the followers copy it.
 from __future__ import annotations
 
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from functools import lru_cache
 from typing import Any, Final
 
@@ -81,12 +81,18 @@ def point_count(raw: bytes) -> int:
     return _read(raw).count
 
 
-def decode_block(raw: bytes) -> Points:
-    """Decode a block; raises `CorruptPoints`."""
+def block_fields(raw: bytes) -> list[str]:
+    """Return the names of a block's fields, without decompressing it; raises `CorruptPoints`."""
+    return [column.name for column in _read(raw).columns]
+
+
+def decode_block(raw: bytes, names: Collection[str] = ()) -> Points:
+    """Decode a block, with only the fields that have some `names` if any are given; raises `CorruptPoints`."""
     block = _read(raw)
+    columns = [column for column in block.columns if not names or column.name in names]
     try:
         times = _times(block.times)
-        fields = {column.name: _column(column, block.count, block.mixed.get(column.name)) for column in block.columns}
+        fields = {column.name: _column(column, block.count, block.mixed.get(column.name)) for column in columns}
     except (msgspec.MsgspecError, zlib.error, KeyError, RuntimeError, ValueError) as error:
         raise CorruptPoints(f"a block of points does not decode: {error}") from error
     return Points(times, fields)

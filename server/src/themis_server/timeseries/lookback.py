@@ -7,7 +7,7 @@ window.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -21,7 +21,7 @@ from themis_server.timeseries.fills import CARRYING_FILLS, Fill
 from themis_server.timeseries.grids import Step, WindowSize, window_start
 from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.partitioning import present_values
-from themis_server.timeseries.points import Column, Points
+from themis_server.timeseries.points import Points
 from themis_server.timeseries.times import TIME_MAX
 
 
@@ -36,32 +36,31 @@ class RangeExtension:
     step: Step | None
     """The window size if the nearest window is needed; None if only the preceding value is, for counter functions."""
 
-    def trim(self, inside: Points | None, outside: Points, reached: int) -> tuple[Points, bool]:
+    def trim(self, inside: Mapping[str, bool], outside: Points, reached: int) -> tuple[Points, bool]:
         """Return the needed points among those found so far, and whether the search is complete.
 
         Args:
-            inside: the series' points in the time range.
-            outside: those found on this side of it.
+            inside: the series' fields in the time range, and whether each has numbers there.
+            outside: the points found on this side of it.
             reached: the time up to which this side was searched.
         """
         keep = np.zeros(len(outside.times), bool)
-        own = {} if inside is None else inside.fields
-        names = self.fields or dict.fromkeys([*own, *outside.fields])
+        names = self.fields or dict.fromkeys([*inside, *outside.fields])
         is_complete = bool(names) or self.step is None
         for name in names:
-            if self.step is None and name not in own:
+            if self.step is None and name not in inside:
                 continue
-            for times in self._times(own.get(name), outside, name):
+            for times in self._times(inside.get(name), outside, name):
                 needed, is_all = self._needed(times, reached)
                 keep[np.searchsorted(outside.times, needed)] = True
                 is_complete &= is_all
         return take_points(outside, keep), is_complete
 
-    def _times(self, inside: Column | None, outside: Points, name: str) -> Iterator[NDArray[Any]]:
+    def _times(self, inside: bool | None, outside: Points, name: str) -> Iterator[NDArray[Any]]:
         """Yield the times at which a field has a number and at which it has any value, as the functions require."""
         column = outside.fields.get(name)
         numbers = None if column is None else numeric(column)
-        is_numeric = numbers is not None or (inside is not None and numeric(inside) is not None)
+        is_numeric = numbers is not None or bool(inside)
         is_unseen = inside is None and column is None
         views = []
         if any(map(needs_numbers, self.functions)) and (is_numeric or is_unseen or name in self.fields):
@@ -69,7 +68,7 @@ class RangeExtension:
         if not all(map(needs_numbers, self.functions)):
             views.append(column)
         for view in views:
-            yield outside.times[:0] if view is None else present_values(outside.times, view, 0, len(outside.times))[0]
+            yield outside.times[:0] if view is None else present_values(outside.times, view)[0]
 
     def _needed(self, times: NDArray[Any], reached: int) -> tuple[NDArray[Any], bool]:
         if self.step is None:

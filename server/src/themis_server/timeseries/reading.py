@@ -1,25 +1,41 @@
-"""Reassembles the points of each series from a shard's stored rows and blocks."""
+"""Decodes the stored rows and blocks of several shards into chunks of points, day by day.
+
+Only one shard's day is held as stored, and only one chunk is decoded, however many points are read.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from typing import Final, Protocol
+from bisect import bisect_right
+from collections import deque
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import Final, NamedTuple, Protocol, TypeAlias
 
-from themis_server.timeseries.blocks import decode_block
+from themis_server.timeseries.blocks import block_fields, decode_block
 from themis_server.timeseries.columns import narrow_column
+from themis_server.timeseries.memory import points_bytes
 from themis_server.timeseries.merging import merge_points, within
 from themis_server.timeseries.points import Points
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, decode_rows
+from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, decode_rows, head_of, row_fields, series_of
 
+CHUNK_BYTES: Final = 2 << 20
 _BUCKET_BYTES: Final = 4
 
+Chunk: TypeAlias = dict[int, Points]
+"""Points by the number of their series, in ascending order of the numbers."""
+_Rows: TypeAlias = list[tuple[bytes, bytes]]
 
-class ShardScan(Protocol):
-    """The result of scanning a shard: keys (bucket:4 series:16 version:8) with rows, and series tombstones."""
+
+class ShardPage(Protocol):
+    """A page of a shard's scan: keys (bucket:4 series:16 version:8) with rows, and series tombstones."""
 
     @property
     def rows(self) -> list[tuple[bytes, bytes]]:
         """In key order."""
+        ...
+
+    @property
+    def more(self) -> bool:
+        """Whether another page may follow."""
         ...
 
     @property
@@ -28,39 +44,141 @@ class ShardScan(Protocol):
         ...
 
 
-def assemble_series(shards: Iterable[ShardScan], start: int, end: int) -> dict[bytes, Points]:
-    """Return the points with start <= time < end of each series that has any."""
-    found: dict[bytes, Points] = {}
-    for stored in shards:
-        deleted = dict(stored.deleted)
-        buckets: dict[bytes, list[tuple[bytes, bytes]]] = {}
-        for key, row in stored.rows:
-            buckets.setdefault(key[:_BUCKET_BYTES], []).append((key[_BUCKET_BYTES:], row))
-        pieces: dict[bytes, list[Points]] = {}
-        for rows in buckets.values():
-            for series, points in read_bucket(rows, deleted).items():
-                pieces.setdefault(series, []).append(points)
-        for series, parts in pieces.items():
-            points = within(merge_points(parts), start, end)
-            if len(points.times):
-                fields = {name: narrow_column(column) for name, column in points.fields.items()}
-                found[series] = Points(points.times, fields)
-    return found
+class Projection(NamedTuple):
+    """What to decode."""
+
+    fields: tuple[str, ...] = ()
+    """Empty: all."""
+    is_needed: Callable[[bytes, Collection[str]], bool] | None = None
+    """Whether stored points of a series matter, given the names of their fields. Others may be skipped."""
 
 
-def read_bucket(rows: Sequence[tuple[bytes, bytes]], deleted: dict[bytes, int]) -> dict[bytes, Points]:
-    """Return the points of each series in a bucket, given its keys (series:16 version:8) and rows.
+EVERYTHING: Final = Projection()
 
-    Uncompressed rows are newer than blocks, so they are merged last.
-    """
-    pieces: dict[bytes, list[Points]] = {}
+
+class _ShardBuffer:
+    """The days of a shard that were read and not yet decoded. While there is `more`, the last may be incomplete."""
+
+    def __init__(self) -> None:
+        self.days: deque[tuple[bytes, _Rows]] = deque()
+        self.more = True
+        self.deleted: dict[bytes, int] = {}
+
+
+class PointDecoder:
+    """Turns pages into chunks. Each day of a series is in one chunk, and no day comes after a later one."""
+
+    def __init__(
+        self, shard_count: int, numbers: Mapping[bytes, int], times: tuple[int, int], projection: Projection
+    ) -> None:
+        """Decode the series that have `numbers`, from the first of `times` up to but excluding the second."""
+        self._shards = [_ShardBuffer() for _ in range(shard_count)]
+        self._numbers = numbers
+        self._times = times
+        self._projection = projection
+        self._day: Iterator[tuple[bytes, Points]] | None = None
+        self._pieces: dict[int, list[Points]] = {}
+        self._chunk_bytes = 0
+        self.stored_bytes = 0
+        """The size of the rows that wait to be decoded."""
+        self.is_finished = False
+
+    def starved(self) -> list[int]:
+        """Return the shards whose next page is needed before decoding can go on."""
+        if self._day is not None:
+            return []
+        if empty := [at for at, shard in enumerate(self._shards) if shard.more and not shard.days]:
+            return empty
+        at = self._earliest()
+        return [at] if at is not None and self._shards[at].more and len(self._shards[at].days) == 1 else []
+
+    def feed(self, shard: int, page: ShardPage) -> None:
+        """Take the next page of a shard."""
+        buffer = self._shards[shard]
+        buffer.more, buffer.deleted = page.more, dict(page.deleted)
+        for key, row in page.rows:
+            if not buffer.days or buffer.days[-1][0] != key[:_BUCKET_BYTES]:
+                buffer.days.append((key[:_BUCKET_BYTES], []))
+            buffer.days[-1][1].append((key[_BUCKET_BYTES:], row))
+            self.stored_bytes += len(row)
+
+    def decode(self) -> Chunk:
+        """Return the next chunk; an empty one if a shard is `starved` or no points are left."""
+        while not self.starved():
+            if self._day is None:
+                if (at := self._earliest()) is None:
+                    self.is_finished = True
+                    return self._take_chunk()
+                _, rows = self._shards[at].days.popleft()
+                self.stored_bytes -= sum([len(row) for _, row in rows])
+                self._day = read_bucket(rows, self._shards[at].deleted, self._projection)
+            for series, whole in self._day:
+                points = within(whole, *self._times)
+                if len(points.times) and (number := self._numbers.get(series)) is not None:
+                    self._pieces.setdefault(number, []).append(points)
+                    self._chunk_bytes += points_bytes(points)
+                    if self._chunk_bytes >= CHUNK_BYTES:
+                        return self._take_chunk()
+            self._day = None
+        return {}
+
+    def _earliest(self) -> int | None:
+        days = [(shard.days[0][0], at) for at, shard in enumerate(self._shards) if shard.days]
+        return min(days)[1] if days else None
+
+    def _take_chunk(self) -> Chunk:
+        pieces, self._pieces, self._chunk_bytes = self._pieces, {}, 0
+        return {number: join_pieces(pieces[number], self._projection.fields) for number in sorted(pieces)}
+
+
+def join_pieces(pieces: Sequence[Points], fields: Sequence[str] = ()) -> Points:
+    """Return pieces of a series as one, with those of `fields` that it has (none: all), each in its narrowest type."""
+    points = pieces[0] if len(pieces) == 1 else merge_points(pieces)
+    if not fields and not any([column.values.dtype.hasobject for column in points.fields.values()]):
+        return points
+    names = [name for name in fields if name in points.fields] if fields else points.fields
+    return Points(points.times, {name: narrow_column(points.fields[name]) for name in names})
+
+
+def read_bucket(
+    rows: Sequence[tuple[bytes, bytes]], deleted: Mapping[bytes, int], projection: Projection = EVERYTHING
+) -> Iterator[tuple[bytes, Points]]:
+    """Yield the points of each series in a bucket in uuid order, given its keys (series:16 version:8) and rows."""
+    blocks: dict[bytes, list[tuple[int, bytes]]] = {}
     uncompressed: list[tuple[int, bytes]] = []
+    fields, is_needed = projection
     for key, row in rows:
         series, version = key[:UUID_BYTES], int.from_bytes(key[UUID_BYTES:])
         if series == MULTI_SERIES:
             uncompressed.append((version, row))
-        elif version > deleted.get(series, -1):
-            pieces.setdefault(series, []).append(decode_block(row))
-    for series, points in decode_rows(uncompressed, deleted).items():
-        pieces.setdefault(series, []).append(points)
-    return {series: merge_points(parts) for series, parts in pieces.items()}
+        elif version > deleted.get(series, -1) and (is_needed is None or is_needed(series, block_fields(row))):
+            blocks.setdefault(series, []).append((version, row))
+    if is_needed is not None:
+        uncompressed = list(_needed_rows(uncompressed, is_needed))
+    versions = [version for version, _ in uncompressed]
+    rows_from = {0: decode_rows(uncompressed, deleted)}
+    for series in sorted({*blocks, *rows_from[0]}):
+        if (own := blocks.get(series)) is None:
+            yield series, rows_from[0][series]
+            continue
+        pieces: list[Points | None] = [decode_block(block, fields) for _, block in own]
+        # Rows are newer than blocks, unless a compaction has overtaken the scan between two pages.
+        older = bisect_right(versions, own[-1][0])
+        if older:
+            pieces.insert(0, rows_from[0].get(series))
+            if older not in rows_from:
+                rows_from[older] = decode_rows(uncompressed[older:], deleted)
+        pieces.append(rows_from[older].get(series))
+        yield series, merge_points([piece for piece in pieces if piece is not None])
+
+
+def _needed_rows(
+    rows: Sequence[tuple[int, bytes]], is_needed: Callable[[bytes, Collection[str]], bool]
+) -> Iterator[tuple[int, bytes]]:
+    verdicts: dict[tuple[bytes, frozenset[str]], bool] = {}  # regular writers repeat their series and fields
+    for version, row in rows:
+        shape = head_of(row), row_fields(row)
+        if shape not in verdicts:
+            verdicts[shape] = any(is_needed(series, shape[1]) for series in series_of(row))
+        if verdicts[shape]:
+            yield version, row

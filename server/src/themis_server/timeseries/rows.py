@@ -41,6 +41,8 @@ _FIRST_BUCKET: Final = 200_000
 """The bucket of 1970-01-01. 64-bit nanoseconds span 1677 to 2262, so every bucket is positive."""
 _FORMAT: Final = 1
 _HEAD_BYTES: Final = 5
+_SEARCHED_MAX: Final = 8
+"""Searching a row's header for this many series is faster than listing it."""
 _SPARSE_RATIO: Final = 16
 """A field present in fewer than one in this many points is not expanded to a dense column."""
 
@@ -267,6 +269,30 @@ def series_of(row: bytes) -> list[bytes]:
     return [row[at : at + UUID_BYTES] for at in range(_HEAD_BYTES, end, UUID_BYTES)]
 
 
+def row_fields(row: bytes) -> frozenset[str]:
+    """Return the names of the fields that any series has in a row."""
+    return frozenset([column.name for chunk in _chunks(row) for column in chunk.columns])
+
+
+def _series_count(row: bytes) -> int:
+    return int.from_bytes(row[1:_HEAD_BYTES])
+
+
+def _positions(row: bytes, wanted: frozenset[bytes]) -> dict[int, bytes]:
+    """Return the wanted series of a row by their ascending positions in its header."""
+    count = _series_count(row)
+    if len(wanted) > _SEARCHED_MAX or count <= len(wanted):
+        return {position: uuid for position, uuid in enumerate(series_of(row)) if uuid in wanted}
+    found, end = [], _HEAD_BYTES + UUID_BYTES * count
+    for uuid in wanted:
+        at = _HEAD_BYTES - 1
+        while (at := row.find(uuid, at + 1, end)) >= 0:
+            position, rest = divmod(at - _HEAD_BYTES, UUID_BYTES)
+            if not rest:
+                found.append((position, uuid))
+    return dict(sorted(found))
+
+
 def _chunks(row: bytes) -> list[Chunk]:
     if row[:1] != bytes([_FORMAT]):
         raise CorruptPoints(f"stored points have the unknown format {row[:1].hex() or 'none'}")
@@ -291,17 +317,16 @@ def check(row: bytes) -> None:
 
 def filter_row(row: bytes, wanted: frozenset[bytes]) -> bytes:
     """Filter a row to the wanted series; return b"" if it has none of them."""
-    series = series_of(row)
-    return row if series and wanted.issuperset(series) else canonical_part(row, wanted)
+    is_whole = 0 < _series_count(row) <= len(wanted) and wanted.issuperset(series_of(row))
+    return row if is_whole else canonical_part(row, wanted)
 
 
 def canonical_part(row: bytes, wanted: frozenset[bytes]) -> bytes:
     """Like `filter_row`, but always encoded anew: the bytes do not depend on the other series of the row."""
-    series = series_of(row)
-    positions = {position: uuid for position, uuid in enumerate(series) if uuid in wanted}
+    positions = _positions(row, wanted)
     if not positions:
         return b""
-    renumbered = np.full(len(series), -1, np.int64)
+    renumbered = np.full(_series_count(row), -1, np.int64)
     renumbered[list(positions)] = np.arange(len(positions))
     filtered: list[Chunk] = []
     for chunk in _chunks(row):

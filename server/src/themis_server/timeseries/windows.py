@@ -1,11 +1,12 @@
 """Windowed aggregation (downsampling), such as the average per five minutes and host.
 
-The result is again a list of series: their times are the window starts and their fields the aggregates.
+Points are folded into window states as they are read, so memory follows the size of the result. That is again a list of
+series: their times are the window starts and their fields the aggregates.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -16,12 +17,20 @@ from numpy.typing import NDArray
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.columns import numeric
 from themis_server.timeseries.fills import CARRYING_FILLS, Anchors, Fill, fill_gaps
-from themis_server.timeseries.grids import WINDOWS_MAX, EdgeGrid, Grid, InvalidWindow, WindowSize, grid_between
+from themis_server.timeseries.folding import Cells, Fold
+from themis_server.timeseries.grids import WINDOWS_MAX, Grid, InvalidWindow, WindowSize, grid_between, window_start
+from themis_server.timeseries.memory import MemoryExceeded
 from themis_server.timeseries.merging import take_points
-from themis_server.timeseries.partitioning import Member, compute_increase, partition_field
+from themis_server.timeseries.partitioning import run_starts
 from themis_server.timeseries.points import Column, Points, Series
+from themis_server.timeseries.rows import bucket_of, start_of
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 _SLOTS_MAX: Final = 1 << 62
+_COPIES: Final = 2
+"""Merging states and sorting values make a copy."""
+_UNMERGED_SHARE: Final = 16
+"""States are not merged before they take this fraction of the memory limit."""
 _Sparse: TypeAlias = tuple[NDArray[np.int64], NDArray[Any]]
 """Slots (group * windows + window, ascending) and the value at each."""
 
@@ -40,8 +49,7 @@ class Aggregate(NamedTuple):
 class WindowQuery:
     """The parameters of a windowed aggregation."""
 
-    aggregates: Mapping[str, Aggregate]
-    """By output column name."""
+    functions: tuple[str, ...]
     every: WindowSize = None
     start: int | None = None
     """Nanoseconds since 1970, included; None: from the first point on. The first window may start before it."""
@@ -52,190 +60,243 @@ class WindowQuery:
     """The tags to group by; (): one group of all series; None: each series is its own group."""
 
 
-def aggregate_windows(series: Iterable[Series], query: WindowQuery) -> list[Series]:
-    """Return a series for each group that has points, or values that `fill` carries into the range.
-
-    Points outside the time range are used by counter functions and by the fills `previous` and `linear`; `lookback`
-    determines which are needed. The count of an empty window is 0 with any fill; NaN counts as no value. Integers stay
-    exact unless they are averaged or interpolated.
-
-    Raises:
-        InvalidWindow: an aggregate is unknown or needs numbers, or there would be too many windows.
-    """
-    if not query.aggregates:
-        raise InvalidWindow("no aggregate was requested")
-    for name, _ in query.aggregates.values():
-        aggregates.check(name)
-    if query.start is not None and query.end is not None and query.start >= query.end:
-        raise InvalidWindow("the start of the time range must be before its end")
-    members, groups = _members(series, query)
-    _check_numbers(members, query.aggregates.values())
-    with np.errstate(invalid="ignore", over="ignore"):  # infinities are values; undefined results are NaN
-        return _aggregate_windows(members, groups, query) if members else []
+class OpenWindowsTooLarge(MemoryExceeded):
+    """The values that percentiles hold exceed the memory limit. Fewer groups at a time may fit."""
 
 
-def _aggregate_windows(members: list[Member], groups: list[Mapping[str, str]], query: WindowQuery) -> list[Series]:
-    inside = [member for member in members if member.low < member.high]
-    grid = _grid(inside, query)
-    if grid.count * max(len(groups), len(members)) > _SLOTS_MAX:
-        raise InvalidWindow("the window size is too small for this time range")
-    columns = _columns(inside, grid, query.aggregates)
-    if query.fill == "none":
-        rows = _union([slots for slots, _ in columns.values()])
-    elif grid.count * len(groups) > WINDOWS_MAX:
-        raise InvalidWindow(f"too many windows: {grid.count * len(groups)} (limit {WINDOWS_MAX} when gaps are filled)")
-    else:
-        rows = np.arange(grid.count * len(groups))
-    group_of = rows // grid.count
-    times = grid.starts(rows - group_of * grid.count)  # numpy divides much faster than it finds remainders
-    before, after = _anchors(members, query, is_before=True), _anchors(members, query, is_before=False)
-    done: dict[str, Column] = {}
-    for name, (slots, values) in columns.items():
-        column = _densify(rows, slots, values)
-        if query.aggregates[name].function == "count":
-            done[name] = Column(column.values)
+class WindowAggregation:
+    """One aggregation. Series are numbered by their position in `tags`."""
+
+    def __init__(self, tags: Sequence[Mapping[str, Any]], query: WindowQuery, memory_bytes_max: int) -> None:
+        """Raises `InvalidWindow` if an aggregate is unknown or the time range is empty."""
+        if not query.functions:
+            raise InvalidWindow("no aggregate was requested")
+        for name in query.functions:
+            aggregates.check(name)
+        if query.start is not None and query.end is not None and query.start >= query.end:
+            raise InvalidWindow("the start of the time range must be before its end")
+        self._query = query
+        self._bytes_max = memory_bytes_max // _COPIES
+        self._merge_at = memory_bytes_max // _UNMERGED_SHARE
+        self.groups, self._group_tags = _group(tags, query.by)
+        self._inside = Fold(self.groups, query.functions, query.every)
+        self._before, self._after = [Fold(self.groups, query.functions, query.every or 1) for _ in range(2)]
+        self._extents: dict[int, tuple[int, int]] = {}
+        """The first and last time of each series that has points in the time range."""
+        self._earlier: set[int] = set()
+        self._earliest, self._day = TIME_MAX, TIME_MIN
+        self.fields: dict[int, dict[str, bool]] = {}
+        """For each series with points, whether each of its fields has numbers."""
+
+    def add(self, chunk: Mapping[int, Points]) -> None:
+        """Fold points of the time range. For counter functions and percentiles, no day may come after a later one.
+
+        Raises:
+            InvalidWindow: the windows are outside the supported times.
+            MemoryExceeded: the states are too large.
+        """
+        latest = self.add_times(chunk)
+        self._fold(self._inside, chunk)
+        day, every = start_of(bucket_of(latest)), self._query.every
+        with _quietly():
+            if every is not None and day > max(self._day, self._earliest):
+                self._day = day
+                self._inside.close_windows(window_start(every, day))
+            self._limit_memory()
+
+    def add_times(self, chunk: Mapping[int, Points]) -> int:
+        """Let points extend the time range of the result, without folding their values; return their latest time."""
+        extents, latest = self._extents, TIME_MIN
+        for series, points in chunk.items():
+            first, last = points.times.item(0), points.times.item(-1)
+            known = extents.get(series)
+            extents[series] = (first, last) if known is None else (min(first, known[0]), max(last, known[1]))
+            if first < self._earliest:
+                self._earliest = first
+            if last > latest:
+                latest = last
+        return latest
+
+    def end_pass(self) -> None:
+        """Declare that the groups added so far are complete. Others may follow, from their first day on."""
+        self._day = TIME_MIN
+        with _quietly():
+            self._inside.close_windows(None)
+
+    def add_outside(self, points: Mapping[int, Points], *, is_before: bool) -> None:
+        """Add the points on one side of the time range that counter functions and fills need; see `lookback`."""
+        self._fold(self._before if is_before else self._after, points)
+        if is_before:
+            self._earlier.update(points)
+
+    def _fold(self, fold: Fold, chunk: Mapping[int, Points]) -> None:
+        for series, points in chunk.items():
+            known = self.fields.setdefault(series, {})
+            for name, column in points.fields.items():
+                known[name] = known.get(name, False) or numeric(column) is not None
+        with _quietly():
+            fold.add(chunk)
+
+    def _limit_memory(self) -> None:
+        fold = self._inside
+        if fold.state_bytes > min(self._merge_at, self._bytes_max - fold.held_bytes):
+            fold.compact()
+            self._merge_at = max(self._merge_at, 2 * fold.state_bytes)
+        if fold.state_bytes + fold.held_bytes > self._bytes_max:
+            if fold.state_bytes > fold.held_bytes:
+                raise MemoryExceeded("the windows of the result")
+            raise OpenWindowsTooLarge("the values of one window, which exact percentiles need together,")
+
+    def results(self, wanted: Mapping[str, Aggregate], series: Sequence[int]) -> list[Series]:
+        """Return a series for each group that has points, or values that `fill` carries into the range. Call it once.
+
+        The count of an empty window is 0 with any fill; NaN counts as no value. Integers stay exact unless they are
+        averaged or interpolated.
+
+        Args:
+            wanted: the columns of the result, by name.
+            series: in ascending order, those of `fields` that count. The others must have no fields.
+
+        Raises:
+            InvalidWindow: an aggregate needs numbers, or there would be too many windows.
+        """
+        members = [one for one in series if one in self._extents or self._query.fill in CARRYING_FILLS]
+        if not any(one in self._extents or one in self._earlier for one in members):
+            return []
+        _check_numbers([self.fields[one] for one in members], wanted.values())
+        with _quietly():
+            return self._results(wanted, members)
+
+    def _results(self, wanted: Mapping[str, Aggregate], members: list[int]) -> list[Series]:
+        query, inside = self._query, [one for one in members if one in self._extents]
+        grid = _grid([self._extents[one] for one in inside], query)
+        # Groups are ordered by their first series that has points.
+        groups = list(dict.fromkeys(self.groups[members].tolist()))
+        ranks = np.zeros(len(self._group_tags), np.int64)
+        ranks[groups] = np.arange(len(groups))
+        if grid.count * len(members) > _SLOTS_MAX:
+            raise InvalidWindow("the window size is too small for this time range")
+        preceding = self._before.last_samples({})
+        before = after = dict[str, Anchors]()
+        if query.fill in CARRYING_FILLS:
+            before = _anchors(self._before.finish({}), wanted, ranks, is_before=True)
+        if query.fill == "linear":
+            after = _anchors(self._after.finish(self._inside.last_samples(preceding)), wanted, ranks, is_before=False)
+        columns = _columns(self._inside.finish(preceding), wanted, ranks, grid)
+        if query.fill == "none":
+            rows = _union([slots for slots, _ in columns.values()])
+        elif (count := grid.count * len(groups)) > WINDOWS_MAX:
+            raise InvalidWindow(f"too many windows: {count} (limit {WINDOWS_MAX} when gaps are filled)")
         else:
-            done[name] = fill_gaps(column, query.fill, times, group_of, before.get(name), after.get(name))
-    shown = {member.group for member in inside}
-    for name in before:
-        present = done[name].present
-        shown.update(np.unique(group_of if present is None else group_of[present]).tolist())
-    ends, combined = np.searchsorted(group_of, np.arange(len(groups) + 1)).tolist(), Points(times, done)
-    return [
-        Series(tags, take_points(combined, slice(ends[group], ends[group + 1])))
-        for group, tags in enumerate(groups)
-        if group in shown and ends[group + 1] > ends[group]
-    ]
+            rows = np.arange(count)
+        if len(rows) * len(columns) * rows.itemsize > self._bytes_max * _COPIES:
+            raise MemoryExceeded("the windows of the result")
+        group_of = rows // grid.count
+        times = grid.starts(rows - group_of * grid.count)  # numpy divides much faster than it finds remainders
+        done: dict[str, Column] = {}
+        for name, (slots, values) in columns.items():
+            column = _densify(rows, slots, values)
+            if wanted[name].function == "count":
+                done[name] = Column(column.values)
+            else:
+                done[name] = fill_gaps(column, query.fill, times, group_of, before.get(name), after.get(name))
+        shown = set(ranks[self.groups[inside]].tolist())
+        for name in before:
+            present = done[name].present
+            shown.update(np.unique(group_of if present is None else group_of[present]).tolist())
+        ends, combined = np.searchsorted(group_of, np.arange(len(groups) + 1)).tolist(), Points(times, done)
+        return [
+            Series(self._group_tags[group], take_points(combined, slice(ends[rank], ends[rank + 1])))
+            for rank, group in enumerate(groups)
+            if rank in shown and ends[rank + 1] > ends[rank]
+        ]
 
 
-def _members(series: Iterable[Series], query: WindowQuery) -> tuple[list[Member], list[Mapping[str, str]]]:
-    """Return the series that affect the time range, and the tags of their groups."""
-    members: list[Member] = []
-    groups: list[Mapping[str, str]] = []
-    numbers: dict[bytes, int] = {}
-    for item in series:
-        times = item.points.times
-        low = 0 if query.start is None else int(np.searchsorted(times, query.start))
-        high = len(times) if query.end is None else int(np.searchsorted(times, query.end))
-        if not len(times) or (low == high and query.fill not in CARRYING_FILLS):
-            continue
-        number = len(groups)
-        if query.by is None:
-            groups.append(item.tags)
-        else:
-            # The document of a series may have been given any JSON value.
-            tags = {tag: item.tags[tag] for tag in query.by if item.tags.get(tag) is not None}
-            number = numbers.setdefault(orjson.dumps(tags, option=orjson.OPT_SORT_KEYS), number)
-            if number == len(groups):
-                groups.append(tags)
-        members.append(Member(number, item.points, low, high))
-    return (members, groups) if any(member.high for member in members) else ([], [])
+def _quietly() -> np.errstate:
+    """Infinities are values; undefined results are NaN."""
+    return np.errstate(invalid="ignore", over="ignore")
 
 
-def _check_numbers(members: list[Member], wanted: Iterable[Aggregate]) -> None:
+def _group(
+    series: Sequence[Mapping[str, Any]], by: Sequence[str] | None
+) -> tuple[NDArray[np.int64], Sequence[Mapping[str, Any]]]:
+    """Return the group of each series, and the tags of each group."""
+    if by is None:
+        return np.arange(len(series)), series
+    groups: dict[bytes, tuple[int, Mapping[str, Any]]] = {}
+    numbers = []
+    for document in series:  # it may have been given any JSON value
+        tags = {tag: document[tag] for tag in by if document.get(tag) is not None}
+        numbers.append(groups.setdefault(orjson.dumps(tags, option=orjson.OPT_SORT_KEYS), (len(groups), tags))[0])
+    return np.array(numbers, np.int64), [tags for _, tags in groups.values()]
+
+
+def _check_numbers(series: Sequence[Mapping[str, bool]], wanted: Iterable[Aggregate]) -> None:
     """Reject a numeric aggregate on a field that has no numbers in any series."""
+    known = {field for fields in series for field in fields}
+    numbers = {field for fields in series for field, has_numbers in fields.items() if has_numbers}
     for field, name in {field: name for name, field in wanted if aggregates.needs_numbers(name)}.items():
-        columns = [member.points.fields[field] for member in members if field in member.points.fields]
-        if columns and all(numeric(column) is None for column in columns):
+        if field in known and field not in numbers:
             raise InvalidWindow(
                 f"{name} needs numbers, but {field[:64]!r} has strings or booleans; use count, first or last"
             )
 
 
-def _grid(inside: list[Member], query: WindowQuery) -> Grid:
+def _grid(extents: Sequence[tuple[int, int]], query: WindowQuery) -> Grid:
     """Return the windows from the first to the last that are needed."""
     if query.start is not None and (query.fill != "none" or query.every is None):
         first = query.start
     else:
-        first = min(int(member.points.times[member.low]) for member in inside)
+        first = min([time for time, _ in extents])
     if query.end is not None and query.fill != "none":
         last = query.end - 1
     else:
-        last = max([int(member.points.times[member.high - 1]) for member in inside], default=first)
+        last = max([time for _, time in extents], default=first)
     return grid_between(query.every, first, last)
 
 
-def _anchors(members: list[Member], query: WindowQuery, *, is_before: bool) -> dict[str, Anchors]:
+def _anchors(
+    found: Mapping[tuple[str, str], Cells],
+    wanted: Mapping[str, Aggregate],
+    ranks: NDArray[np.int64],
+    *,
+    is_before: bool,
+) -> dict[str, Anchors]:
     """Return for each aggregate its value in the nearest window that has one, before or after the time range."""
-    if query.fill not in (CARRYING_FILLS if is_before else ("linear",)):
-        return {}
-    ranges = [(member, (0, member.low) if is_before else (member.high, len(member.points.times))) for member in members]
-    outside = [Member(member.group, member.points, low, high) for member, (low, high) in ranges if low < high]
-    if not outside:
-        return {}
-    times = np.concatenate([member.points.times[member.low : member.high] for member in outside])
-    dense = grid_between(query.every or 1, int(times.min()), int(times.max()))
-    grid = EdgeGrid(np.unique(dense.starts(dense.of(times))))
-    wanted = {name: aggregate for name, aggregate in query.aggregates.items() if aggregate.function != "count"}
     anchors = {}
-    for name, (slots, values) in _columns(outside, grid, wanted).items():
-        if len(slots):
-            groups, firsts, counts = np.unique(slots // grid.count, return_index=True, return_counts=True)
-            nearest = firsts + counts - 1 if is_before else firsts
-            anchors[name] = Anchors(groups, grid.starts(slots[nearest] % grid.count), values[nearest])
+    for name, aggregate in wanted.items():
+        if aggregate.function != "count" and (cells := found.get(aggregate)) is not None:
+            firsts = run_starts(cells.groups)
+            nearest = np.append(firsts[1:], len(cells.groups)) - 1 if is_before else firsts
+            nearest = nearest[np.argsort(ranks[cells.groups[nearest]])]
+            anchors[name] = Anchors(ranks[cells.groups[nearest]], cells.windows[nearest], cells.values[nearest])
     return anchors
 
 
-def _columns(members: list[Member], grid: Grid, wanted: Mapping[str, Aggregate]) -> dict[str, _Sparse]:
-    """Compute each aggregate's slots and values; aggregates of one field share their work."""
-    functions: dict[str, list[str]] = {}
-    for name, field in wanted.values():
-        functions.setdefault(field, []).append(name)
-    results = {field: _aggregate_field(members, grid, field, names) for field, names in functions.items()}
+def _columns(
+    found: Mapping[tuple[str, str], Cells], wanted: Mapping[str, Aggregate], ranks: NDArray[np.int64], grid: Grid
+) -> dict[str, _Sparse]:
+    """Return each aggregate's slots and values; those of one table share their slots."""
+    columns: dict[str, _Sparse] = {}
+    places: dict[int, tuple[NDArray[np.int64], NDArray[np.intp] | slice]] = {}
     none = np.empty(0, np.int64)
-    return {
-        title: results[field].get(name, (none, none if name == "count" else np.empty(0)))
-        for title, (name, field) in wanted.items()
-    }
-
-
-def _aggregate_field(members: list[Member], grid: Grid, field: str, names: list[str]) -> dict[str, _Sparse]:
-    """Compute the aggregates of one field that have results. Numeric functions skip other values."""
-    numbers = _numbers(members, field) if any(map(aggregates.needs_numbers, names)) else members
-    pooled = [name for name in names if name not in aggregates.COUNTER_FUNCTIONS]
-    if numbers is members:
-        results = _apply_functions(members, grid, field, pooled)
-    else:
-        results = _apply_functions(numbers, grid, field, [name for name in pooled if aggregates.needs_numbers(name)])
-        results |= _apply_functions(
-            members, grid, field, [name for name in pooled if not aggregates.needs_numbers(name)]
-        )
-    if "delta" in names and (increase := compute_increase(numbers, field, grid, "delta")):
-        results["delta"] = increase.slots, increase.amounts
-    if ("rate" in names or "increase" in names) and (increase := compute_increase(numbers, field, grid, "increase")):
-        results |= {"rate": (increase.slots, increase.per_second), "increase": (increase.slots, increase.amounts)}
-    return results
-
-
-def _numbers(members: list[Member], field: str) -> list[Member]:
-    """Return the members with only the numbers of a field; the same list if it has nothing else."""
-    columns = [(member, member.points.fields[field]) for member in members if field in member.points.fields]
-    if all(column.values.dtype.kind in "if" for _, column in columns):
-        return members
-    return [
-        Member(member.group, Points(member.points.times, {field: numbers}), member.low, member.high)
-        for member, column in columns
-        if (numbers := numeric(column)) is not None
-    ]
-
-
-def _apply_functions(members: list[Member], grid: Grid, field: str, names: list[str]) -> dict[str, _Sparse]:
-    """Apply each function to the values of a field; return {} if there are none."""
-    slots = []
-    results: dict[str, list[NDArray[Any]]] = {name: [] for name in names}
-    for partition in partition_field(members, field, grid) if names else ():
-        slots.append(partition.slots)
-        for name, part in results.items():
-            part.append(aggregates.function(name)(partition.segments))
-    if not slots:
-        return {}
-    all_slots = np.concatenate(slots)
-    return {name: (all_slots, np.concatenate(part)) for name, part in results.items()}
+    for name, aggregate in wanted.items():
+        if (cells := found.get(aggregate)) is None:
+            columns[name] = none, none if aggregate.function == "count" else np.empty(0)
+            continue
+        if id(cells.groups) not in places:
+            slots = ranks[cells.groups] * grid.count + (grid.of(cells.windows) if grid.count > 1 else 0)
+            order = slice(None) if (slots[1:] > slots[:-1]).all() else np.argsort(slots, kind="stable")
+            places[id(cells.groups)] = slots[order], order
+        slots, order = places[id(cells.groups)]
+        columns[name] = slots, cells.values[order]
+    return columns
 
 
 def _union(slots: list[NDArray[np.int64]]) -> NDArray[np.int64]:
-    different = list({id(part): part for part in slots}.values())
-    return different[0] if len(different) == 1 else np.unique(np.concatenate(different))
+    first, *others = {id(part): part for part in slots}.values()
+    different = [part for part in others if not np.array_equal(part, first)]
+    return np.unique(np.concatenate([first, *different])) if different else first
 
 
 def _densify(rows: NDArray[np.int64], slots: NDArray[np.int64], values: NDArray[Any]) -> Column:

@@ -467,11 +467,15 @@ class ShardsRequest(msgspec.Struct, array_like=True, frozen=True, tag=91):
 
 
 class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
-    """Read points of time series: the JSON of `queryPoints`, with a list of `query.store.SeriesPoints`."""
+    """Read a page of time series: the JSON of `queryPoints`, and whether another page follows."""
 
     number: int
     collection: Collection
     wanted: SeriesQuery
+    cursor: int
+    """The number of the request for the first page."""
+    abandoned: tuple[int, ...]
+    """Cursors whose further pages will not be read."""
 
 
 class ReserveSpill(msgspec.Struct, array_like=True, frozen=True, tag=57):

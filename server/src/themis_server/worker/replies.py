@@ -41,4 +41,5 @@ class _Points(msgspec.Struct):
     series: list[SeriesPoints]
 
 
+POINTS_PAGE = msgspec.msgpack.Decoder(tuple[bytes, bool])
 POINTS = msgspec.json.Decoder(_Points)

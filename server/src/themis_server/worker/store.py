@@ -110,6 +110,7 @@ class NodeStore:
         self.transaction_limits = transaction_limits
         self._runtime_per_write_s = runtime_per_write_s
         self._fetches = 0
+        self._abandoned_cursors: list[int] = []
         self._keys_max = math.inf
         self._routed = RoutedLookups(channel)
         self.statistics = WorkerStatistics(channel)
@@ -437,7 +438,17 @@ class NodeStore:
             self._channel.call(RoutingRequest(self._channel.next_number(), pattern, tuple(targets)))
         )
 
-    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
-        """Read points of time series."""
-        reply = replies.JSON.decode(self._channel.call(ReadPoints(self._channel.next_number(), collection, query)))
-        return replies.POINTS.decode(reply).series
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
+        """Read points of time series, page by page."""
+        number = cursor = self._channel.next_number()
+        has_more = True
+        try:
+            while has_more:
+                abandoned, self._abandoned_cursors = self._abandoned_cursors, []
+                reply = self._channel.call(ReadPoints(number, collection, query, cursor, tuple(abandoned)))
+                page, has_more = replies.POINTS_PAGE.decode(reply)
+                yield replies.POINTS.decode(page).series
+                number = self._channel.next_number()
+        finally:
+            if has_more:  # a generator may be finalized at any moment, even after its query, so it sends nothing
+                self._abandoned_cursors.append(cursor)

@@ -89,7 +89,7 @@ def data_services(node: InProcess, gateway: Gateway) -> DataServices:
 
 def data_service(node: InProcess, gateway: Gateway, runtime_per_write_s: float = 0.0) -> QueryDataService:
     asked = QueryRequest(
-        text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1
+        text="", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1 << 26, idle_ttl_s=1
     )
     asked = msgspec.structs.replace(asked, runtime_per_write_s=runtime_per_write_s)
     return QueryDataService(data_services(node, gateway), asked, gateway.read_session(asked.consistency), None)

@@ -14,7 +14,7 @@ import pandas as pd
 import polars as pl
 import pytest
 
-from server.tests.unit.series_node import DAY_MS, SeriesNode
+from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds
 from tools.matrices import is_sampled, seeds
 
 pytestmark = pytest.mark.medium
@@ -172,7 +172,9 @@ def cells_of(found: list[dict[str, Any]], fill: Any) -> Cells:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_windows_have_what_pandas_computes_of_all_points(seed: int) -> None:
+async def test_windows_have_what_pandas_computes_of_all_points(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    if seed % 4:
+        lower_thresholds(monkeypatch)
     random, (zone, day) = Random(seed), CHANGES[seed % len(CHANGES)]
     async with SeriesNode() as node:
         points = await write_points(node, random, day)

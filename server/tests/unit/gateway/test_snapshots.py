@@ -27,8 +27,7 @@ from themis_server.shard.snapshot_wire import Capture, Hold, SnapshotResult, Sna
 from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
-from themis_server.timeseries.reading import assemble_series
-from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.timeseries.reading import read_bucket
 
 ID = b"1" * 16
 
@@ -124,8 +123,11 @@ async def test_the_points_of_a_snapshot_are_those_appended_before_it():
             await node.write("cpu", {"host": "a"}, [3], n=[3])
             await node.pack()
             pages = [page for shard_id in snapshot.versions async for page in snapshot.points(cpu.id, shard_id)]
-        (points,) = assemble_series(pages, TIME_MIN, TIME_MAX).values()
-        assert list(points.times) == [1_000_000, 2 * DAY_MS * 1_000_000]
+        days = [read_bucket([(key[4:], row)], {}) for page in pages for key, row in page.rows]
+        assert [time for day in days for _, points in day for time in points.times] == [
+            1_000_000,
+            2 * DAY_MS * 1_000_000,
+        ]
 
 
 async def test_a_read_that_asks_for_a_snapshot_without_opening_one_is_refused():

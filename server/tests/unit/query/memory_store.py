@@ -296,10 +296,10 @@ class MemoryStore:
         """Count."""
         return len(self.stored[collection.name])
 
-    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
-        """Record the query and return the points that the test supplied."""
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
+        """Record the query and return the points that the test supplied, as one page."""
         self.asked.append(f"{query.tags} of {collection.name} from {query.start} to {query.end}")
-        return self.series
+        yield self.series
 
     def back_off(self) -> bool:
         """Allow as many retries as the test configured."""

@@ -15,7 +15,7 @@ from themis_server.timeseries.blocks import decode_block
 from themis_server.timeseries.compaction import compaction_steps
 from themis_server.timeseries.json_input import parse_points, parse_samples
 from themis_server.timeseries.points import Points
-from themis_server.timeseries.reading import assemble_series, read_bucket
+from themis_server.timeseries.reading import EVERYTHING, PointDecoder, read_bucket
 from themis_server.timeseries.rows import DAY_NS, MULTI_SERIES, CorruptPoints, RowBuilder, check, filter_row
 
 A, B, C = bytes([1] * 16), bytes([2] * 16), bytes([3] * 16)
@@ -82,7 +82,7 @@ class Bucket:
                 self.rows[place(series, version)] = block
 
     def read(self) -> Written:
-        found = read_bucket(sorted(self.rows.items()), self.deleted)
+        found = dict(read_bucket(sorted(self.rows.items()), self.deleted))
         return {series: as_rows(points) for series, points in found.items()}
 
 
@@ -226,9 +226,29 @@ def test_points_of_several_days_are_a_row_each() -> None:
     assert len(rows) == 3
     stored = [(bucket.to_bytes(4) + place(MULTI_SERIES, 1), row) for bucket, row in sorted(rows)]
 
-    found = assemble_series([PointsResult("leader", 0, 1, stored, more=False, deleted=[])], -10, DAY_NS + 1)
-    assert as_rows(found[A]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
-    assert as_rows(found[B]) == {DAY_NS: {"f": 9.0, "t": "e"}}
+    decoder = PointDecoder(1, {A: 0, B: 1}, (-10, DAY_NS + 1), EVERYTHING)
+    decoder.feed(0, PointsResult("leader", 0, 1, stored, more=False, deleted=[]))
+    found = decoder.decode()
+    assert as_rows(found[0]) == {-1: {"f": 4.0, "t": "d"}, 5: {"f": 1.0, "t": "a"}, 7: {"t": "c"}}
+    assert as_rows(found[1]) == {DAY_NS: {"f": 9.0, "t": "e"}}
+
+
+def test_a_row_that_was_read_before_its_compaction_does_not_undo_a_later_write() -> None:
+    rows = [
+        (place(MULTI_SERIES, version), gather(A, times, {"f": [float(version)] * len(times)}).rows()[0][1])
+        for version, times in ((1, [1, 2, 3]), (2, [2, 3]), (3, [3]))
+    ]
+    ((_, ((_, version, block),)),) = compaction_steps(rows[:2], {}, is_over=False)
+
+    found = dict(read_bucket([rows[0], rows[2], (place(A, version), block)], {}))
+
+    assert as_rows(found[A]) == {1: {"f": 1.0}, 2: {"f": 2.0}, 3: {"f": 3.0}}
+
+
+def test_a_series_is_not_found_across_two_others_in_a_header() -> None:
+    gathered = gather(A, [1], {"f": [1.0]})
+    gather(B, [2], {"f": [2.0]}, gathered)
+    assert filter_row(gathered.rows()[0][1], frozenset([A[:8] + B[:8]])) == b""
 
 
 def test_others_are_left_out_of_a_row() -> None:
@@ -240,7 +260,7 @@ def test_others_are_left_out_of_a_row() -> None:
     few = filter_row(row, frozenset([A, C]))
 
     check(few)
-    found = read_bucket([(place(MULTI_SERIES, 1), few)], {})
+    found = dict(read_bucket([(place(MULTI_SERIES, 1), few)], {}))
     assert {series: as_rows(points) for series, points in found.items()} == {
         A: {1: {}, 3: {"f": 1.0}},
         C: {2: {"i": 5, "t": "x"}, 4: {"i": 6}},
@@ -254,8 +274,8 @@ def test_a_field_of_several_types_is_one_column() -> None:
         ((_, row),) = gather(A, [version], {"v": [value]}).rows()
         rows.append((place(MULTI_SERIES, version), row))
 
-    assert as_rows(read_bucket(rows[:2], {})[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
-    assert [point["v"] for point in as_rows(read_bucket(rows, {})[A]).values()] == [1, 2.5, True, "x"]
+    assert as_rows(dict(read_bucket(rows[:2], {}))[A]) == {1: {"v": 1.0}, 2: {"v": 2.5}}
+    assert [point["v"] for point in as_rows(dict(read_bucket(rows, {}))[A]).values()] == [1, 2.5, True, "x"]
 
 
 def test_a_block_of_several_types_is_one_of_strings_for_the_release_before() -> None:

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -10,12 +10,41 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis_server.timeseries.grids import InvalidWindow, WindowSize, parse_window_size
+from themis_server.timeseries.merging import within
 from themis_server.timeseries.points import Column, Points, Series
-from themis_server.timeseries.windows import Aggregate, WindowQuery, aggregate_windows
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.timeseries.windows import Aggregate, WindowAggregation, WindowQuery
 
 SECOND = 10**9
 SUM = Aggregate("sum", "v")
 NUMBERS = ("count", "sum", "avg", "min", "max", "first", "last", "stddev", "p50", "p90", "p99.9")
+
+
+class Query(NamedTuple):
+    """The columns of a result, and the other parameters of a `WindowQuery`."""
+
+    wanted: dict[str, Aggregate]
+    every: WindowSize = None
+    start: int | None = None
+    end: int | None = None
+    fill: Any = "none"
+    by: tuple[str, ...] | None = None
+
+
+def aggregate_windows(some: list[Series], query: Query) -> list[Series]:
+    """Aggregate whole series, as one chunk in the time range and one on each side of it."""
+
+    def between(start: int, end: int) -> dict[int, Points]:
+        parts = [within(one.points, start, end) for one in some]
+        return {number: points for number, points in enumerate(parts) if len(points.times)}
+
+    functions = tuple(function for function, _ in query.wanted.values())
+    aggregation = WindowAggregation([one.tags for one in some], WindowQuery(functions, *query[1:]), 1 << 30)
+    start, end = TIME_MIN if query.start is None else query.start, TIME_MAX if query.end is None else query.end
+    aggregation.add(between(start, end))
+    aggregation.add_outside(between(TIME_MIN, start), is_before=True)
+    aggregation.add_outside(between(end, TIME_MAX), is_before=False)
+    return aggregation.results(query.wanted, sorted(aggregation.fields))
 
 
 def series(times: list[int], tags: dict[str, str] | None = None, **fields: list[Any]) -> Series:
@@ -49,7 +78,7 @@ def aggregate(
 ) -> list[list[tuple[Any, ...]]]:
     wanted = {function: Aggregate(function, field) for function in functions}
     given_series = [some] if isinstance(some, Series) else some
-    return [rows(answer) for answer in aggregate_windows(given_series, WindowQuery(wanted, every, **others))]
+    return [rows(answer) for answer in aggregate_windows(given_series, Query(wanted, every, **others))]
 
 
 values = st.integers(-(2**62), 2**62) | st.none()
@@ -214,14 +243,14 @@ def test_series_that_share_tags_are_grouped() -> None:
         series([5, 11], {"host": "a", "core": "1"}, v=[3, 4]),
     ]
     wanted = {"middle": Aggregate("p50", "v"), "last": Aggregate("last", "v"), "more": Aggregate("increase", "v")}
-    answer = aggregate_windows(some, WindowQuery(wanted, 10, by=("host",)))
+    answer = aggregate_windows(some, Query(wanted, 10, by=("host",)))
     assert [one.tags for one in answer] == [{"host": "a"}, {"host": "b"}]
     assert [rows(one) for one in answer] == [
         [(0, 2.0, 3, None), (10, 3.0, 4, 2)],
         [(0, 10.0, 10, None), (10, 20.0, 20, 10)],
     ]
     assert aggregate(some, None, "count", "rate", by=()) == [[(0, 6, pytest.approx(1e8 + 10 / 12 * 1e9 + 1 / 6 * 1e9))]]
-    assert [one.tags for one in aggregate_windows(some, WindowQuery(wanted, 10, by=("rack", "host")))] == [
+    assert [one.tags for one in aggregate_windows(some, Query(wanted, 10, by=("rack", "host")))] == [
         {"host": "a"},
         {"host": "b"},
     ]
@@ -238,7 +267,7 @@ def test_percentiles_of_groups_are_those_of_all_their_points(parts: list[tuple[s
     some = [series(sorted(points), {"tag": tag}, v=[points[time] for time in sorted(points)]) for tag, points in parts]
     table = pd.DataFrame([(tag, time // 20 * 20, value) for tag, points in parts for time, value in points.items()])
     expected = table.groupby([0, 1])[2].quantile(0.9)
-    answer = aggregate_windows(some, WindowQuery({"p": Aggregate("p90", "v")}, 20, by=("tag",)))
+    answer = aggregate_windows(some, Query({"p": Aggregate("p90", "v")}, 20, by=("tag",)))
     found = {(one.tags["tag"], time): value for one in answer for time, value in rows(one)}
     assert found == pytest.approx(expected.to_dict())
 
@@ -246,15 +275,13 @@ def test_percentiles_of_groups_are_those_of_all_their_points(parts: list[tuple[s
 def test_fields_that_only_some_series_have_leave_gaps() -> None:
     some = [series([0, 10], {"host": "a"}, v=[1, 2]), series([0], {"host": "b"}, other=[5])]
     wanted = {"v": Aggregate("sum", "v"), "other": Aggregate("max", "other"), "no": Aggregate("count", "nowhere")}
-    answer = aggregate_windows(some, WindowQuery(wanted, 10))
+    answer = aggregate_windows(some, Query(wanted, 10))
     assert [rows(one) for one in answer] == [[(0, 1, None, 0), (10, 2, None, 0)], [(0, None, 5, 0)]]
 
 
 def test_series_are_grouped_by_any_value_of_their_documents() -> None:
     racks: list[Any] = [["a", "b"], {"row": 1}, ["a", "b"], True, 1, None]
-    answer = aggregate_windows(
-        [series([0], {"rack": rack}, v=[1]) for rack in racks], WindowQuery({"n": SUM}, by=("rack",))
-    )
+    answer = aggregate_windows([series([0], {"rack": rack}, v=[1]) for rack in racks], Query({"n": SUM}, by=("rack",)))
     assert [(one.tags.get("rack"), rows(one)[0][1]) for one in answer] == [
         (["a", "b"], 2),
         *[(rack, 1) for rack in ({"row": 1}, True, 1, None)],
@@ -282,15 +309,15 @@ def test_nan_is_no_value() -> None:
 @pytest.mark.parametrize(
     ("query", "complaint"),
     [
-        (WindowQuery({"x": Aggregate("mean", "v")}, 10), "unknown aggregate 'mean'"),
-        (WindowQuery({"x": Aggregate("p101", "v")}, 10), "unknown aggregate 'p101'"),
-        (WindowQuery({}, 10), "no aggregate"),
-        (WindowQuery({"x": Aggregate("sum", "v")}, 0), "between 1 nanosecond"),
-        (WindowQuery({"x": Aggregate("sum", "v")}, 10, start=5, end=5), "must be before its end"),
-        (WindowQuery({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "limit 1000000"),
+        (Query({"x": Aggregate("mean", "v")}, 10), "unknown aggregate 'mean'"),
+        (Query({"x": Aggregate("p101", "v")}, 10), "unknown aggregate 'p101'"),
+        (Query({}, 10), "no aggregate"),
+        (Query({"x": Aggregate("sum", "v")}, 0), "between 1 nanosecond"),
+        (Query({"x": Aggregate("sum", "v")}, 10, start=5, end=5), "must be before its end"),
+        (Query({"x": Aggregate("sum", "v")}, 1, start=0, end=10**12, fill="null"), "limit 1000000"),
     ],
 )
-def test_an_invalid_window_query_is_explained(query: WindowQuery, complaint: str) -> None:
+def test_an_invalid_window_query_is_explained(query: Query, complaint: str) -> None:
     with pytest.raises(InvalidWindow, match=complaint):
         aggregate_windows([series([0, 10], v=[1, 2])], query)
 

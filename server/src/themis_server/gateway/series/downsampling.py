@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
@@ -24,7 +24,7 @@ from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
-from themis_server.timeseries.grids import InvalidWindow, parse_window_size, window_start
+from themis_server.timeseries.grids import InvalidWindow, Step, parse_window_size, window_start
 from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.points import Column, Points, Series
 from themis_server.timeseries.retention import complete_from
@@ -64,7 +64,39 @@ class Downsampler:
             last_window = window_start(every, max(start, min(end - 1, self._clock.unix_ms() * _NS_PER_MS)))
         except InvalidWindow as error:
             raise _invalid(str(error), "/every") from None
-        found, _ = await self._executor.run(context, replace(request, start=start, end=end))
+        written, expired = 0, None
+        async for found in self._windows(context, replace(request, start=start, end=end), every):
+            for portion in _portions(await self._writable(context, request, into, found, last_window)):
+                try:
+                    written += await self._writer.append(context, request.namespace, into, portion)
+                except BeyondRetention as error:  # the other portions are still written
+                    expired = error
+        if expired is not None:
+            raise expired
+        return written
+
+    async def _windows(
+        self, context: RequestContext, request: SeriesRequest, every: Step
+    ) -> AsyncIterator[list[Series]]:
+        """Yield the result of a request, divided by time as far as the memory limit requires."""
+        parts = [request]
+        while parts:
+            part = parts.pop()
+            try:
+                found, _ = await self._executor.run(context, part)
+            except ThemisServerError as error:
+                if error.code != ErrorCode.QUERY_LIMIT:
+                    raise
+                if (middle := _middle(every, await self._executor.stored_times(context, part))) is None:
+                    raise
+                parts += [replace(part, start=middle), replace(part, end=middle)]
+            else:
+                yield found
+
+    async def _writable(
+        self, context: RequestContext, request: SeriesRequest, into: str, found: Sequence[Series], last_window: int
+    ) -> Iterable[Series]:
+        """Return the windows without those that retention has cut into and that are already stored."""
         windows = await asyncio.to_thread(_with_string_tags, found, request.by)
         # Read after the points, so that it covers whatever retention removed meanwhile.
         name = QualifiedName(request.namespace, request.collection)
@@ -72,7 +104,7 @@ class Downsampler:
         earliest = complete_from(source.options.points_retention_days, source.points_expired_ms, self._clock.unix_ms())
         first = min([int(series.points.times[0]) for series in windows.values()], default=earliest)
         if first >= earliest:
-            return await self._append(context, request.namespace, into, windows.values())
+            return windows.values()
         stored = await self._stored(
             context, SeriesRequest(namespace=request.namespace, collection=into, tags={}, start=first, end=earliest)
         )
@@ -84,7 +116,7 @@ class Downsampler:
                 "are shorter than what it keeps, and make the longer ones of those",
                 "/every",
             )
-        return await self._append(context, request.namespace, into, new)
+        return new
 
     async def _stored(self, context: RequestContext, request: SeriesRequest) -> list[Series]:
         try:
@@ -94,16 +126,14 @@ class Downsampler:
                 raise
             return []
 
-    async def _append(self, context: RequestContext, namespace: str, into: str, windows: Iterable[Series]) -> int:
-        written, expired = 0, None
-        for portion in _portions(windows):
-            try:
-                written += await self._writer.append(context, namespace, into, portion)
-            except BeyondRetention as error:  # the other portions are still written
-                expired = error
-        if expired is not None:
-            raise expired
-        return written
+
+def _middle(every: Step, times: tuple[int, int] | None) -> int | None:
+    """Return the start of a window that divides a time range; None if it is within one window."""
+    if times is None:
+        return None
+    first, end = times
+    starts = window_start(every, (first + end) // 2), window_start(every, end - 1)
+    return next((start for start in starts if start > first), None)
 
 
 def _with_string_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[bytes, Series]:

@@ -3,23 +3,34 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from functools import partial
+from typing import Final, TypeVar
+
+import numpy as np
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.series.cursor import PointCursor, raw_portions
+from themis_server.gateway.series.latest import fold_latest
+from themis_server.gateway.series.range_extension import surrounding
 from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.source import PointSource
 from themis_server.timeseries import aggregates
-from themis_server.timeseries.columns import numeric
 from themis_server.timeseries.fills import Fill
-from themis_server.timeseries.grids import InvalidWindow, WindowSize, parse_window_size, parse_zone
+from themis_server.timeseries.grids import InvalidWindow, parse_window_size, parse_zone
 from themis_server.timeseries.lookback import range_extensions
-from themis_server.timeseries.points import Points, Series
+from themis_server.timeseries.points import Series
+from themis_server.timeseries.reading import Projection
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
-from themis_server.timeseries.windows import Aggregate, WindowQuery, aggregate_windows
+from themis_server.timeseries.windows import Aggregate, OpenWindowsTooLarge, WindowAggregation, WindowQuery
 
+T = TypeVar("T")
+
+_PASSES_GROWTH: Final = 4
 MISSING_FIELDS_MAX: Final = 2_000_000
 
 
@@ -38,6 +49,8 @@ class SeriesRequest:
     fill: Fill = "none"
     by: tuple[str, ...] | None = None
     zone: str = "UTC"
+    memory_bytes_max: int | None = None
+    """None: the node's default."""
 
 
 class SeriesExecutor:
@@ -48,17 +61,28 @@ class SeriesExecutor:
 
     async def run(self, context: RequestContext, request: SeriesRequest) -> tuple[list[Series], Provenance]:
         """Return the series that have points; raises `ThemisServerError`."""
+        return await self._run(context, request, _evaluate)
+
+    async def open(self, context: RequestContext, request: SeriesRequest) -> tuple[PointCursor, Provenance]:
+        """Like `run`, but raw points are read as their pages are taken. The provenance grows with those reads."""
+        return await self._run(context, request, _open_cursor)
+
+    async def stored_times(self, context: RequestContext, request: SeriesRequest) -> tuple[int, int] | None:
+        """Return the part of a request's time range that may have points; None if it has none."""
+        times = request.start, request.end
+        return (await self._run(context, request, lambda _request, _query, source: source.stored_times(times)))[0]
+
+    async def _run(
+        self,
+        context: RequestContext,
+        request: SeriesRequest,
+        read: Callable[[SeriesRequest, WindowQuery, PointSource], Awaitable[T]],
+    ) -> tuple[T, Provenance]:
         _check(request)
+        name = QualifiedName(request.namespace, request.collection)
         try:
-            for name in request.aggregates:
-                aggregates.check(name)
-            parse_zone(request.zone)
-            every = None if request.every is None else parse_window_size(request.every, request.zone)
-            needed = range_extensions(request.fields, request.aggregates, every, request.fill)
-            found, provenance = await self._reader.read(
-                context, request.namespace, request.collection, request.tags, request.start, request.end, needed
-            )
-            return await asyncio.to_thread(_evaluate, found, request, every), provenance
+            read_source = partial(read, request, _window_query(request))
+            return await self._reader.run(context, name, request.tags, read_source, request.memory_bytes_max)
         except InvalidWindow as error:
             raise _invalid(str(error), "") from None
 
@@ -77,11 +101,74 @@ def _check(request: SeriesRequest) -> None:
                 raise _invalid(f"{name} requires aggregates: name at least one", f"/{name}")
 
 
-def _evaluate(found: Sequence[Series], request: SeriesRequest, every: WindowSize) -> list[Series]:
-    series = [_with_fields(item, request.fields) for item in found] if request.fields else list(found)
-    if not request.aggregates:
-        return [item for item in series if len(item.points.times)]
-    columns = [(name, column) for item in series for name, column in item.points.fields.items()]
+def _window_query(request: SeriesRequest) -> WindowQuery:
+    for name in request.aggregates:
+        aggregates.check(name)
+    parse_zone(request.zone)
+    every = None if request.every is None else parse_window_size(request.every, request.zone)
+    start, end = None if request.start == TIME_MIN else request.start, None if request.end == TIME_MAX else request.end
+    return WindowQuery(request.aggregates, every, start, end, request.fill, request.by)
+
+
+async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: PointSource) -> PointCursor:
+    async def windows() -> AsyncIterator[Sequence[Series]]:
+        yield await _evaluate(request, query, source)
+
+    portions = windows() if query.functions else raw_portions(source, (request.start, request.end), request.fields)
+    cursor = PointCursor(portions, source.memory_bytes_max)
+    await cursor.fill()  # until a page is taken, the read can start over
+    return cursor
+
+
+async def _evaluate(request: SeriesRequest, query: WindowQuery, source: PointSource) -> list[Series]:
+    times = request.start, request.end
+    if not source.series:
+        return []
+    if not query.functions:
+        return (await source.collect(source.series, times, request.fields, source.memory_bytes_max))[0]
+    aggregation = await _fold(source, query, times, request.fields)
+    outside = [
+        (await surrounding(source, extension, aggregation.fields, times), extension.is_before)
+        for extension in range_extensions(request.fields, query.functions, query.every, query.fill)
+    ]
+
+    def finish() -> list[Series]:
+        for points, is_before in outside:
+            aggregation.add_outside(points, is_before=is_before)
+        return _results(aggregation, request)
+
+    return await asyncio.to_thread(finish)
+
+
+async def _fold(
+    source: PointSource, query: WindowQuery, times: tuple[int, int], fields: tuple[str, ...]
+) -> WindowAggregation:
+    """Fold the points of the time range. If percentiles cannot hold a window of every group, groups take turns."""
+    passes = 1
+    while True:
+        aggregation = await asyncio.to_thread(WindowAggregation, source.tags, query, source.memory_bytes_max)
+        if query.every is None and set(query.functions) == {"last"}:
+            await fold_latest(source, aggregation, times, fields)
+            return aggregation
+        group_count = int(aggregation.groups.max()) + 1
+        try:
+            for turn in range(min(passes, group_count)):
+                if turn:
+                    await asyncio.to_thread(aggregation.end_pass)
+                series = np.flatnonzero(aggregation.groups % passes == turn).tolist()
+                async for chunk in source.scan(series, times, Projection(fields)):
+                    await asyncio.to_thread(aggregation.add, chunk)
+        except OpenWindowsTooLarge:
+            if passes >= group_count:
+                raise
+            passes *= _PASSES_GROWTH
+        else:
+            return aggregation
+
+
+def _results(aggregation: WindowAggregation, request: SeriesRequest) -> list[Series]:
+    series = {number: own for number, own in sorted(aggregation.fields.items()) if own or not request.fields}
+    columns = [column for own in series.values() for column in own.items()]
     if not columns:
         return []
     fields = dict.fromkeys([name for name, _ in columns])
@@ -92,7 +179,7 @@ def _evaluate(found: Sequence[Series], request: SeriesRequest, every: WindowSize
             f"{MISSING_FIELDS_MAX:,} of each other's: select fewer by fields or tags",
             "/fields",
         )
-    numbers = {name for name, column in columns if numeric(column) is not None}
+    numbers = {name for name, has_numbers in columns if has_numbers}
     every_pair = {
         f"{field}_{function}": Aggregate(function, field) for field in fields for function in request.aggregates
     }
@@ -102,16 +189,7 @@ def _evaluate(found: Sequence[Series], request: SeriesRequest, every: WindowSize
         for title, aggregate in every_pair.items()
         if aggregate.field in numbers or not aggregates.needs_numbers(aggregate.function) or request.fields
     }
-    start, end = None if request.start == TIME_MIN else request.start, None if request.end == TIME_MAX else request.end
-    return aggregate_windows(series, WindowQuery(wanted or every_pair, every, start, end, request.fill, request.by))
-
-
-def _with_fields(series: Series, wanted: Sequence[str]) -> Series:
-    """Return a series with some of its fields, and the points that have any of them."""
-    fields = {name: series.points.fields[name] for name in wanted if name in series.points.fields}
-    if not fields:
-        return Series(series.tags, Points(series.points.times[:0], {}))
-    return Series(series.tags, Points(series.points.times, fields))
+    return aggregation.results(wanted or every_pair, list(series))
 
 
 def _invalid(detail: str, pointer: str) -> ThemisServerError:

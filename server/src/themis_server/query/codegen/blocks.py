@@ -503,7 +503,7 @@ class BlockWriter:
             return f"span({write.value(source.left)}, {write.value(source.right)})"
         if isinstance(source, Subplan):
             return write.rows(source)
-        return f"require_array(run, {write.value(source)}, {at})"
+        return write.loop_source(source, at)
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

@@ -313,6 +313,13 @@ class ExpressionWriter:
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
         return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
 
+    def loop_source(self, node: Node, at: int) -> str:
+        """Return the Python expression that iterates over an array; `at` is the source offset of the loop."""
+        if isinstance(node, Call) and (iterate := FUNCTIONS[node.name].iterate) is not None:
+            arguments = self._arguments(node, [self.value(argument) for argument in node.arguments])
+            return f"({self.constant(iterate)}(run, {arguments}) or require_array(run, None, {at}))"
+        return f"require_array(run, {self.value(node)}, {at})"
+
     def _checks_arguments(self, call: Call) -> bool:
         return self._checks is not None and id(call) in self._checks.arguments
 

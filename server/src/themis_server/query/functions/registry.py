@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, Final, NamedTuple, TypeVar
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
@@ -35,6 +35,8 @@ class Function(NamedTuple):
     """Arguments that may name a collection without quotes; the function is given its name."""
     summary: str
     examples: tuple[Example, ...]
+    iterate: Callable[..., Iterator[Any] | None] | None = None
+    """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null."""
 
 
 FUNCTIONS: Final[dict[str, Function]] = {}
@@ -42,7 +44,11 @@ FUNCTIONS: Final[dict[str, Function]] = {}
 
 
 def function(
-    *names: str, pure: bool = True, collections: tuple[int, ...] = (), examples: dict[str, str] | None = None
+    *names: str,
+    pure: bool = True,
+    collections: tuple[int, ...] = (),
+    examples: dict[str, str] | None = None,
+    iterate: Callable[..., Iterator[Any] | None] | None = None,
 ) -> Callable[[_FunctionT], _FunctionT]:
     """Register a Python function as an AQL function.
 
@@ -54,6 +60,7 @@ def function(
         pure: whether the same arguments always give the same value.
         collections: positions of arguments that may be a bare collection name.
         examples: expressions and their values, for the manual.
+        iterate: a lazy variant of a function that returns an array.
     """
 
     def add(call: _FunctionT) -> _FunctionT:
@@ -74,6 +81,7 @@ def function(
             collections,
             " ".join(documentation.partition("\n\n")[0].split()),
             tuple([Example(*pair) for pair in (examples or {}).items()]),
+            iterate,
         )
         for name in names:
             if name in FUNCTIONS:

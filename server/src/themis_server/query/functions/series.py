@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from itertools import count
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, count, groupby, repeat
 from typing import Any, Final
 
 import msgspec
@@ -33,7 +33,12 @@ class _Windows(msgspec.Struct, forbid_unknown_fields=True):
 _TAGS: Final = dict[str, str | tuple[str, ...]]
 
 
-@function("POINTS", pure=False, collections=(0,))
+def _iterate_points(run: Run, *arguments: Any) -> Iterator[dict[str, Any]] | None:
+    pages = _pages(run, *arguments)
+    return None if pages is None else chain.from_iterable(map(_RowBuilder(run).rows, pages))
+
+
+@function("POINTS", pure=False, collections=(0,), iterate=_iterate_points)
 def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None) -> Any:
     """Return the time series points from `start` up to but excluding `end`, as objects of time, tags and values.
 
@@ -42,9 +47,18 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
     the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
     suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
     """
+    pages = _pages(run, collection, start, end, tags, windows)
+    return None if pages is None else list(_RowBuilder(run).rows(list(chain.from_iterable(pages))))
+
+
+def _pages(
+    run: Run, collection: Any, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None
+) -> Iterator[Sequence[SeriesPoints]] | None:
+    """Return the pages of a call; None after a warning about its arguments."""
     found = run.store.collection(collection) if collection.__class__ is str else None
     if found is None:
-        return run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
+        run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
+        return None
     try:
         tag_filter = msgspec.convert(tags or {}, _TAGS)
         options = msgspec.convert(exact_json.rounded(windows) or {}, _Windows)
@@ -53,7 +67,8 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
             for time, limit in ((start, TIME_MIN), (end, TIME_MAX))
         ]
     except (msgspec.ValidationError, InvalidTime) as error:
-        return warn_invalid(run, "POINTS", str(error))
+        warn_invalid(run, "POINTS", str(error))
+        return None
     request = SeriesQuery(
         {name: (value,) if isinstance(value, str) else value for name, value in tag_filter.items()},
         first,
@@ -66,26 +81,56 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
         options.zone,
         options.unit,
     )
-    return _rows(run, run.store.points(found, request))
+    return run.store.points(found, request)
 
 
-def _rows(run: Run, found: Sequence[SeriesPoints]) -> list[dict[str, Any]]:
-    fields = dict.fromkeys(name for series in found for name in series.values)
-    tags = dict.fromkeys(name for series in found for name in series.tags)
-    taken = {"time", *fields, *tags}
-    field_names = _renamed([name for name in fields if name == "time"], taken)
-    tag_names = _renamed([name for name in tags if name == "time" or name in fields], taken)
-    rows: list[dict[str, Any]] = []
-    for series in found:
-        labels = {tag_names.get(name, name): value for name, value in series.tags.items()}
-        columns = dict(series.values)
+class _RowBuilder:
+    """Turns pages into rows. Their attributes follow from the fields and tags up to the end of their page."""
+
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self._fields: dict[str, None] = {}
+        self._tags: dict[str, None] = {}
+        self._field_names: dict[str, str] = {}
+        self._tag_names: dict[str, str] = {}
+        self._series: dict[str, Any] | None = None
+        """The tags of the current series, which may span pages."""
+        self._own: dict[str, None] = {}
+        self._infinite: set[str] = set()
+
+    def rows(self, page: Sequence[SeriesPoints]) -> Iterator[dict[str, Any]]:
+        """Yield the rows of the next page."""
+        self._name_attributes(page)
+        for tags, same in groupby(page, lambda series: series.tags):
+            pieces = list(same)
+            if tags != self._series:
+                self._series, self._own, self._infinite = tags, {}, set()
+            self._own |= dict.fromkeys(name for piece in pieces for name in piece.values)
+            names = [*[self._field_names.get(name, name) for name in self._own], "time"]
+            for piece in pieces:
+                labels = {self._tag_names.get(name, name): value for name, value in piece.tags.items()}
+                values = self._finite_values(piece)
+                columns = [values.get(name) or repeat(None, len(piece.time)) for name in self._own]
+                times = piece.time if piece.time_ns is None else map(int, piece.time_ns)
+                for row in zip(*columns, times, strict=True):
+                    yield labels | dict(zip(names, row, strict=True))
+
+    def _name_attributes(self, page: Sequence[SeriesPoints]) -> None:
+        self._fields |= dict.fromkeys(name for series in page for name in series.values)
+        self._tags |= dict.fromkeys(name for series in page for name in series.tags)
+        taken = {"time", *self._fields, *self._tags}
+        self._field_names = _renamed([name for name in self._fields if name == "time"], taken)
+        self._tag_names = _renamed([name for name in self._tags if name == "time" or name in self._fields], taken)
+
+    def _finite_values(self, series: SeriesPoints) -> dict[str, list[Any]]:
+        values = dict(series.values)
         for name in series.infinite_fields:
-            run.warn(Number.NUMBER_OUT_OF_RANGE, f"POINTS: {name[:64]!r} has infinite values, which are null in AQL")
-            columns[name] = [None if value in ("Infinity", "-Infinity") else value for value in columns[name]]
-        names = [*[field_names.get(name, name) for name in columns], "time"]
-        times = series.time if series.time_ns is None else map(int, series.time_ns)
-        rows += [labels | dict(zip(names, row, strict=True)) for row in zip(*columns.values(), times, strict=True)]
-    return rows
+            if name not in self._infinite:
+                self._infinite.add(name)
+                detail = f"POINTS: {name[:64]!r} has infinite values, which are null in AQL"
+                self._run.warn(Number.NUMBER_OUT_OF_RANGE, detail)
+            values[name] = [None if value in ("Infinity", "-Infinity") else value for value in values[name]]
+        return values
 
 
 def _renamed(names: Iterable[str], taken: set[str]) -> dict[str, str]:

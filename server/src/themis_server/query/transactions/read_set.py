@@ -272,14 +272,15 @@ class ReadSet:
             raise Conflict  # it was dropped meanwhile
         return found
 
-    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
-        """Read points of time series, which have no versions."""
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
+        """Read points of time series, which have no versions. Only the pages that are taken are validated."""
         self._require_atomic("POINTS()")
-        found = self.store.points(collection, query)
-        self._points.append(
-            PointsRead(collection.namespace, collection.name, collection.id, query, points_digest(found))
-        )
-        return found
+        read = PointsRead(collection.namespace, collection.name, collection.id, query, 0)
+        self._points.append(read)
+        for page in self.store.points(collection, query):
+            read.digest, read.pages = points_digest(page, read.digest), read.pages + 1
+            yield page
+        read.pages = 0
 
     def _require_atomic(self, function: str) -> None:
         if self.transaction is not None:

@@ -40,7 +40,7 @@ class CollectionReads(msgspec.Struct, array_like=True):
         return bool(self.versions or self.claims or self.ranges or self.extents or not self.id)
 
 
-class PointsRead(msgspec.Struct, array_like=True, frozen=True):
+class PointsRead(msgspec.Struct, array_like=True):
     """A call of `POINTS()` on a collection, with the `points_digest` of its result."""
 
     namespace: str
@@ -48,11 +48,13 @@ class PointsRead(msgspec.Struct, array_like=True, frozen=True):
     id: int
     query: SeriesQuery
     digest: int
+    pages: int = 0
+    """How many pages were taken; 0 if all."""
 
 
-def points_digest(found: Sequence[SeriesPoints]) -> int:
-    """Return the digest of a time series result."""
-    return xxh3_64_intdigest(msgspec.json.encode(found, order="deterministic"))
+def points_digest(page: Sequence[SeriesPoints], earlier: int) -> int:
+    """Return the digest of a time series result up to a page, given that of the earlier pages (none: 0)."""
+    return xxh3_64_intdigest(msgspec.json.encode(page, order="deterministic"), earlier)
 
 
 class StatementReads(msgspec.Struct, array_like=True, frozen=True):

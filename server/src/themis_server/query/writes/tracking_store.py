@@ -215,7 +215,7 @@ class TrackingStore:
         """Find a graph by its name."""
         return self._catalog.graph(name)
 
-    def points(self, collection: Collection, query: SeriesQuery) -> Sequence[SeriesPoints]:
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
         """Read points of time series."""
         return self._catalog.points(collection, query)
 

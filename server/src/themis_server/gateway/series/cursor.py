@@ -1,0 +1,119 @@
+"""Reads a result page by page, ordered by series and time, so that a reader who stops early has read little.
+
+Shards store points by day and then by series. So a few series at a time are read whole, and a long one alone.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import AsyncIterator, Sequence
+from functools import partial
+from typing import Final
+
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.routing.rerouting import ATTEMPTS_MAX, has_moved, repeat_after_moves
+from themis_server.gateway.series.reader import memory_errors
+from themis_server.gateway.series.source import PointSource
+from themis_server.timeseries.memory import MemoryExceeded, points_bytes
+from themis_server.timeseries.merging import take_points
+from themis_server.timeseries.points import Series
+from themis_server.timeseries.reading import Projection
+
+PAGE_BYTES: Final = 1 << 20
+_BATCH_BYTES: Final = 16 << 20
+"""The most that is held of several series."""
+_GROWTH: Final = 8
+
+
+class PointCursor:
+    """The pages of a result. A series may continue on the next page; equal results have equal pages."""
+
+    def __init__(self, portions: AsyncIterator[Sequence[Series]], memory_bytes_max: int) -> None:
+        self._portions = portions
+        self._memory_bytes_max = memory_bytes_max
+        self._pages: deque[list[Series]] = deque([[]])
+        """The last is being filled."""
+        self._room_bytes = PAGE_BYTES
+        self._is_read = False
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the last page was taken."""
+        return not self._pages
+
+    async def fill(self) -> None:
+        """Read until the next page is complete; raises `ThemisServerError`."""
+        with memory_errors(self._memory_bytes_max):
+            while len(self._pages) == 1 and not self._is_read:
+                if (portion := await anext(self._portions, None)) is None:
+                    self._is_read = True
+                elif portion:
+                    await asyncio.to_thread(self._append, portion)
+
+    async def next_page(self) -> list[Series]:
+        """Return the next page, of which only the last may be empty; raises `ThemisServerError`."""
+        await self.fill()
+        return self._pages.popleft()
+
+    def _append(self, portion: Sequence[Series]) -> None:
+        for series in portion:
+            count, taken = len(series.points.times), 0
+            point_bytes = points_bytes(series.points) // count
+            while taken < count:
+                end = min(taken + max(self._room_bytes // point_bytes, 1), count)
+                self._pages[-1].append(Series(series.tags, take_points(series.points, slice(taken, end))))
+                self._room_bytes -= (end - taken) * point_bytes
+                taken = end
+                if self._room_bytes < point_bytes:
+                    self._pages.append([])
+                    self._room_bytes = PAGE_BYTES
+
+
+async def raw_portions(
+    source: PointSource, times: tuple[int, int], fields: tuple[str, ...]
+) -> AsyncIterator[Sequence[Series]]:
+    """Yield the points of all series in order."""
+    bytes_max = min(_BATCH_BYTES, source.memory_bytes_max // 2)
+    done, count = 0, 1
+    while batch := source.series[done : done + count]:
+        if len(batch) == 1:
+            size = 0
+            async for series in _one_series(source, done, times, fields):
+                size += series.points.times.nbytes * (len(series.points.fields) + 1)
+                yield [series]
+        else:
+            try:
+                found, size = await repeat_after_moves(partial(source.collect, batch, times, fields, bytes_max))
+            except MemoryExceeded:
+                count = max(len(batch) // _GROWTH, 1)
+                continue
+            yield found
+        done += len(batch)
+        count = max(min(count * _GROWTH, count * bytes_max // (2 * size + 1)), 1)
+
+
+async def _one_series(
+    source: PointSource, number: int, times: tuple[int, int], fields: tuple[str, ...]
+) -> AsyncIterator[Series]:
+    """Yield the points of a series as they are read, unless it has none of `fields`."""
+    start, counts, attempts = times[0], not fields, 1
+    while start < times[1]:
+        has_skipped = False
+        try:
+            async for chunk in source.scan([number], (start, times[1]), Projection(fields)):
+                points = chunk[number]
+                counts = counts or bool(points.fields)
+                if not counts:
+                    has_skipped = True
+                elif has_skipped:  # so its earlier points belong to the result after all
+                    break
+                else:
+                    start, attempts = points.times.item(-1) + 1, 1
+                    yield Series(source.tags[number], points)
+            else:
+                return
+        except ThemisServerError as error:
+            attempts += 1
+            if not has_moved(error) or attempts > ATTEMPTS_MAX:
+                raise

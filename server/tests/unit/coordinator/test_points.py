@@ -1,0 +1,92 @@
+"""`POINTS` between a worker and its node: a loop takes pages as it needs them."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+
+import pytest
+
+from server.tests.unit.coordinator.database import Database, is_commit
+from server.tests.unit.series_node import DAY_MS, SeriesNode
+from themis_server.gateway.series import cursor
+from themis_server.timeseries import reading
+from themis_server.worker.messages import ReadPoints, Request
+
+pytestmark = pytest.mark.medium
+
+TIMES = list(range(0, 10 * DAY_MS, DAY_MS // 2))
+
+
+@pytest.fixture
+async def node(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SeriesNode]:
+    monkeypatch.setattr(cursor, "PAGE_BYTES", 1000)
+    monkeypatch.setattr(reading, "CHUNK_BYTES", 1)
+    async with SeriesNode() as started:
+        for host in "abc":
+            await started.write("cpu", {"host": host}, TIMES, n=list(range(20)))
+        yield started
+
+
+async def run(node: SeriesNode, text: str) -> tuple[list[object], list[ReadPoints]]:
+    requests = []
+
+    async def note(request: Request) -> None:
+        if isinstance(request, ReadPoints):
+            requests.append(request)
+
+    return (await Database(node).query(text, on_request=note)).rows, requests
+
+
+async def test_a_loop_and_an_array_have_the_rows_of_all_pages(node: SeriesNode) -> None:
+    await node.write("cpu", {"host": "a"}, [0], note=["first"])
+    expected = [{"host": host, "n": n, "time": time} for host in "abc" for n, time in enumerate(TIMES)]
+    for row in expected[:20]:
+        row["note"] = None if row["time"] else "first"
+
+    rows, requests = await run(node, "FOR p IN POINTS(cpu) RETURN p")
+
+    assert rows == expected
+    assert len(requests) > 3
+    assert (await run(node, "RETURN POINTS(cpu)"))[0] == [expected]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "FOR p IN POINTS(cpu) FILTER p.n > 0 LIMIT 1 RETURN p.n",
+        "LET found = (FOR p IN POINTS(cpu) LIMIT 1, 1 RETURN p.n) RETURN found[0]",
+        "FOR n IN UNION((FOR p IN POINTS(cpu) LIMIT 1, 1 RETURN p.n), []) RETURN n",
+    ],
+)
+async def test_a_limit_takes_one_page(node: SeriesNode, text: str) -> None:
+    rows, requests = await run(node, text)
+    assert (rows, len(requests)) == ([1], 1)
+
+
+async def test_nested_loops_have_their_own_cursors_and_release_them(node: SeriesNode) -> None:
+    inner = "FIRST(FOR q IN POINTS(cpu, p.time) LIMIT 1 RETURN q.n)"
+
+    rows, requests = await run(node, f"FOR p IN POINTS(cpu, null, null, {{host: 'a'}}) LIMIT 6 RETURN [p.n, {inner}]")
+
+    assert rows == [[n, n] for n in range(6)]
+    opened = [request.number for request in requests if request.cursor == request.number]
+    assert [number for request in requests for number in request.abandoned] == opened[1:-1]
+
+
+@pytest.mark.parametrize(("host", "limit", "evaluations"), [("a", 1, 2), ("c", 1, 1), ("c", 100, 2)])
+async def test_an_atomic_statement_validates_the_pages_that_it_took(
+    node: SeriesNode, host: str, limit: int, evaluations: int
+) -> None:
+    commits = []
+
+    async def interfere(request: Request) -> None:
+        if is_commit(request):
+            commits.append(request)
+            await node.write("cpu", {"host": host}, [0], n=[1000])
+
+    text = f"INSERT {{sum: SUM(FOR p IN POINTS(cpu) LIMIT {limit} RETURN p.n)}} INTO totals RETURN NEW.sum"
+    await Database(node).collection("totals")
+
+    (total,) = (await Database(node).query(text, on_request=interfere, atomic=True, validates_reads=True)).rows
+
+    assert (len(commits), total >= 1000) == (evaluations, evaluations == 2)
