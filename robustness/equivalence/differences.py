@@ -65,9 +65,9 @@ _VALIDATED: Final = (WRITING_SCRIPT, TRANSACTION)
 _SNAPSHOT: Final = "in a hashed namespace, a read-only script takes a snapshot of all shards, without search indexes"
 JUSTIFIED: Final = (
     Justification(
-        "only some forms of a search use its index",
+        "only some forms of a geo search use its index",
         ("documents",),
-        "nearest|nearest_places|within_distance|text_search|best_texts",
+        "nearest_places|within_distance",
     ),
     Justification(
         "a commit validates documents, so index entries alone cannot answer",
@@ -94,7 +94,7 @@ JUSTIFIED: Final = (
         (WRITING_SCRIPT,),
     ),
     Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*", (SCRIPT,)),
-    Justification(_SNAPSHOT, ("documents",), "indexed_word", (SCRIPT,)),
+    Justification(_SNAPSHOT, ("documents",), "indexed_word|nearest|text_search|best_texts", (SCRIPT,)),
     Justification(
         "a document has no revision until its transaction commits", ("acceptance",), "audited_write", (TRANSACTION,)
     ),

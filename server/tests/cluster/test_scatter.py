@@ -12,6 +12,7 @@ pytestmark = pytest.mark.slow
 
 _LOAD = [
     """FOR n IN 0..599 INSERT {_key: CONCAT('n', n), n, v: n % 90 ? [n % 25, FLOOR(n / 25)] : [1],
+       inner: {v: [n % 25, FLOOR(n / 25)]},
        text: CONCAT('w', n % 31, ' x', n % 47, REPEAT(' pad', n % 5))} INTO notes""",
     "FOR n IN 0..12999 INSERT {_key: CONCAT('e', n), _from: 'notes/n0', _to: CONCAT('notes/n', n), n} INTO links",
 ]
@@ -56,6 +57,10 @@ def clusters(tmp_path_factory):
         "FOR d IN notes SEARCH ANALYZER(d.text == 'pad', 'text_en') FILTER d.n % 7 == 0 SORT BM25(d) DESC LIMIT 30 "
         "RETURN d.n",
         f"{_SEARCH} {_SEEN}",
+        f"RETURN {{hits: LENGTH({_SEARCH} RETURN 1)}}",
+        f"LET keys = (FOR n IN 0..1100 RETURN CONCAT('n', 2 * n)) {_SEARCH} FILTER d._key IN keys "
+        "SORT BM25(d) DESC, d.n LIMIT 5 RETURN d.n",
+        "FOR at IN [4.2, 9.1] RETURN (FOR d IN notes SORT L2_DISTANCE(d.inner.v, [at, 9]), d.n LIMIT 3 RETURN d.n)",
         f"FOR d IN notes FILTER d.n % 4 == 0 SORT L2_DISTANCE(d.v, [9, 9]) LIMIT 7 {_SEEN}",
         "FOR v IN OUTBOUND 'notes/n0' links LIMIT 90 RETURN v.n",
         "FOR e IN links SORT e.n DESC LIMIT 1100, 3 RETURN e.n",

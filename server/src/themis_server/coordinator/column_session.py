@@ -31,6 +31,7 @@ class ColumnSession:
         self.gave_up = False
         """Whether an eager build turned out to cost more than a scan."""
         self._collections: list[int] = []
+        self._searches: list[ReportScan] = []
         self._build: DerivedFileInfo | None = None
         self._kill_worker: Callable[[], None] | None = None
         self._is_waiting = False
@@ -54,12 +55,20 @@ class ColumnSession:
         self.marks, self._has_snapshot = self._registry.marks(), True
 
     async def _start_watches(self) -> None:
+        while self._searches:
+            search = self._searches.pop()
+            self._registry.record_search(search.collection, search.names, self._shards())
         while self._collections:
             await self._registry.watch_if_large(self._collections.pop(), self._shards())
 
     async def record_scan(self, request: ReportScan) -> None:
-        """Record a long scan."""
-        self._registry.record_scan(request.collection, request.names, self._shards())
+        """Record a long scan, or a search."""
+        if not request.is_search:
+            self._registry.record_scan(request.collection, request.names, self._shards())
+            return
+        self._searches.append(request)
+        if self._has_snapshot:
+            await self._start_watches()
 
     async def find(self, request: FindColumns) -> DerivedFileInfo | None:
         """Return a file to read or to build; None: scan the collection."""
@@ -73,7 +82,8 @@ class ColumnSession:
             return None
         found = registry.find(request.collection, request.names, shards, self.marks, is_eager=request.reads_all)
         if found is not None and found.build_attributes:
-            if not (found.base_path or found.is_eager or self._may_build):
+            is_quick = request.is_search and registry.is_small(request.collection, shards)
+            if not (found.base_path or found.is_eager or is_quick or self._may_build):
                 registry.postpone_build(found.path)
                 self.wants_build = True
                 return None

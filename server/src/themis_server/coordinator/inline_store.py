@@ -13,7 +13,7 @@ from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.committer import DocumentCheck
 from themis_server.coordinator.inline_commit import InlineCommitter
 from themis_server.coordinator.inline_reader import InlineReader, ReadBudget
-from themis_server.coordinator.inline_vectors import InlineVectorSearch
+from themis_server.coordinator.inline_vectors import InlineVectorSearch, NeedsSetup
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
@@ -29,7 +29,9 @@ from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import (
     Collection,
+    ColumnBatch,
     Graph,
+    SearchFilter,
     TermStatistics,
     TermWeight,
     TextQuery,
@@ -45,8 +47,10 @@ from themis_server.storage.placement import (
     slot_of,
 )
 from themis_server.storage.writes import Write
+from themis_server.worker.columns import MergedColumns
 from themis_server.worker.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.neighbor_search import BudgetExceeded
+from themis_server.worker.row_mask import SearchMask
 from themis_server.worker.secondary_indexes import IndexReader
 
 _UUID: Final = slice(-16, None)
@@ -83,10 +87,6 @@ class LookupRequiredError(Exception):
 
 class ViewOutdated(Exception):
     """A search index or the catalog, which show only the present, may be ahead of the query's view."""
-
-
-class NeedsSetup(NeedsWorker):
-    """The query lacks what an execution on a worker may leave behind: a collection, or the files of a search index."""
 
 
 class InlineSources(NamedTuple):
@@ -396,13 +396,16 @@ class InlineStore(msgspec.Struct, eq=False):
             raise NeedsWorker
         return LocalView(view.read.owned_rows(self._sources.cache), view.read.guard.shards)
 
-    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]]:
+    def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]] | None:
         """Read entities in order of vector similarity."""
         view = self._view_of(collection)
+        pages = self._sources.vectors.nearest(collection.id, query, self._live(view))
+        if pages is None and query.uuids is None:
+            raise NeedsSetup
+        return None if pages is None else self._within_budget(view, pages)
+
+    def _within_budget(self, view: _View, pages: Iterator[Iterator[Pair]]) -> Iterator[Sequence[Pair]]:
         try:
-            pages = self._sources.vectors.nearest(collection.id, query, self._live(view))
-            if pages is None:
-                raise NeedsSetup
             for page in pages:
                 pairs = list(islice(page, _SEARCH_PAGE_MAX + 1))
                 if len(pairs) > _SEARCH_PAGE_MAX:
@@ -419,11 +422,31 @@ class InlineStore(msgspec.Struct, eq=False):
         return self._text_index(collection, [field]).counts(field)
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
         fields = [*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]]
-        return self._text_index(collection, list(dict.fromkeys(fields))).pages(query, formula, weights)
+        mask = SearchMask(where, partial(self._search_columns, collection))
+        return self._text_index(collection, fields).pages(query, formula, weights, mask)
+
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Return attributes of the matches of a text query; None: read the entities instead."""
+        index = self._text_index(collection, list(fields_of(query)))
+        return index.columns(query, names, partial(self._search_columns, collection))
+
+    def _search_columns(self, collection: Collection, names: tuple[str, ...]) -> MergedColumns | None:
+        view = self._view_of(collection)
+        found = self._sources.vectors.columns(collection.id, self._live(view), view.rows, names)
+        if not view.reader.is_current:
+            raise ViewOutdated
+        return found
 
     def _text_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex:
         view, names = self._view_of(collection), field_names(fields)

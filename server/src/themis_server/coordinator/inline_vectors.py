@@ -1,19 +1,23 @@
-"""Vector search on the event loop, in the segments and column files that workers have built."""
+"""Vector search on the event loop, and the column files of both kinds of search there. Workers build all files."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
+from functools import partial
 from typing import Final
 
-from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls
+from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.local_state import LocalView
 from themis_server.indexes.vector.vector_segment import vector_name
+from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import KeyReader, Pair
-from themis_server.worker.columns import MergedColumns, Passing
-from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.columns import MergedColumns
+from themis_server.worker.neighbor_search import PREFILTERED_MIN, NeighborSearch
 from themis_server.worker.open_files import OpenColumnFiles
+from themis_server.worker.row_mask import SearchMask
 
 _NUMBERS_MAX: Final = 16_000_000
 """The budget of multiplications: about two milliseconds, which is what handing a search to a worker costs."""
@@ -21,6 +25,10 @@ _FILTERED_MAX: Final = 200_000
 _VALUES_BYTES_MAX: Final = 64 << 10
 _CHANGED_MAX: Final = 500
 """With more entities, dictionary bytes or changes since the column file, a pre-filter takes too long here."""
+
+
+class NeedsSetup(NeedsWorker):
+    """The query lacks what an execution on a worker may leave behind: a collection, or the files of a search."""
 
 
 class InlineVectorSearch:
@@ -32,31 +40,44 @@ class InlineVectorSearch:
         self._columns = OpenColumnFiles(columns.derived_files)
 
     def nearest(self, collection: int, near: VectorQuery, local: LocalView) -> Iterator[Iterator[Pair]] | None:
-        """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded`.
+        """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded` and `NeedsWorker`.
 
         None if a worker must search: there is no index, or too much has changed since the last search.
         """
-        engine, shards, passing = local.engine, tuple(sorted(local.shards)), None
+        engine, passing = local.engine, None
         names = (vector_name(near.attribute, len(near.target)),)
         try:
-            parts = self._indexes.read_now("vectors", collection, names, shards, engine)
-            if parts is not None and near.predicates and sum([len(one.segment) for one in parts]) <= _FILTERED_MAX:
-                passing = self._prefilter(collection, near, shards, engine)
+            parts = self._indexes.read_now("vectors", collection, names, tuple(sorted(local.shards)), engine)
         except OSError:
             return None
-        if parts is None or (near.predicates and passing is None):
+        if parts is None:
             return None
-        return NeighborSearch(parts, passing, _NUMBERS_MAX).pages(near, engine)
+        find_columns = partial(self.columns, collection, local, engine)
+        if near.predicates and (rows := sum([len(one.segment) for one in parts])) >= PREFILTERED_MIN:
+            if rows > _FILTERED_MAX:
+                return None
+            with suppress(NeedsSetup):  # the mask asks again if the search turns out to need the file
+                columns = find_columns(near.where.names)
+                passing = None if columns is None else columns.prefilter(near.predicates)
+        mask = SearchMask(near.where, find_columns)
+        return NeighborSearch(mask.restricted(parts), passing, _NUMBERS_MAX).pages(near, engine, mask)
 
-    def _prefilter(self, collection: int, near: VectorQuery, shards: ShardInstalls, view: KeyReader) -> Passing | None:
-        registry, names = self._column_registry, tuple(dict.fromkeys([name for name, _ in near.predicates]))
-        found = registry.find(collection, names, shards, registry.marks())
-        if found is not None and found.build_attributes:
+    def columns(
+        self, collection: int, local: LocalView, view: KeyReader, names: tuple[str, ...]
+    ) -> MergedColumns | None:
+        """Return the present columns for a search; None if no worker would have them. Raises `NeedsWorker`."""
+        registry, shards = self._column_registry, tuple(sorted(local.shards))
+        if (found := registry.find(collection, names, shards, registry.marks())) is None:
+            registry.record_search(collection, names, shards)
+            if (found := registry.find(collection, names, shards, registry.marks())) is None:
+                return None
+        if found.build_attributes:
             registry.postpone_build(found.path)
-            return None
-        if found is None or len(found.changed) > _CHANGED_MAX:
-            return None
-        columns = self._columns.open(found.path)
-        if sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
-            return None
-        return MergedColumns(columns, names, found.changed, collection, view).prefilter(near.predicates)
+            raise NeedsSetup
+        try:
+            columns = self._columns.open(found.path)
+        except OSError:
+            raise NeedsWorker from None
+        if len(found.changed) > _CHANGED_MAX or sum(map(columns.values_bytes, names)) > _VALUES_BYTES_MAX:
+            raise NeedsWorker
+        return MergedColumns(columns, names, found.changed, collection, view)

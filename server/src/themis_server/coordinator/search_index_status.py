@@ -15,6 +15,7 @@ from themis_server.derived.search_indexes import BuildStatus, SearchIndexes
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
+from themis_server.indexes.paths import path_name
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_records import VECTOR, IndexRecord
@@ -31,8 +32,10 @@ _decode_statuses: Final = msgspec.msgpack.Decoder(list[BuildStatus]).decode
 def key_of(collection: int, index: IndexRecord) -> IndexKey:
     """Return what a search index in the catalog covers."""
     if index.type == VECTOR:
-        return IndexKey("vectors", collection, (vector_name(index.fields[0], index.dimensions),))
-    return IndexKey("words", collection, field_names([Field(field, index.analyzer) for field in index.fields]))
+        return IndexKey("vectors", collection, (vector_name(path_name(index.fields[:1]), index.dimensions),))
+    return IndexKey(
+        "words", collection, field_names([Field(path_name([field]), index.analyzer) for field in index.fields])
+    )
 
 
 class DeclaredIndexes:

@@ -19,6 +19,7 @@ from themis_server.query.execution.vector_search import DEFAULT_RECALL
 from themis_server.query.filters.conditions import Condition
 from themis_server.query.filters.elements import ArrayMatching
 from themis_server.query.store import VectorQuery
+from themis_server.query.values.relevance import reciprocal_rank_fusion
 from themis_server.security.rights import Principal
 
 __all__ = ["DEFAULT_RECALL", "Metric", "TextQuery", "VectorSearch"]
@@ -50,8 +51,6 @@ _HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
 _HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
 _FUSION_CANDIDATES: Final = 50
 """The fewest candidates taken from each ranking: the best combined result may be at the top of neither."""
-_RRF_K: Final = 60
-"""The usual constant of reciprocal rank fusion; it keeps the top of one ranking from dominating."""
 
 
 class TextQuery(NamedTuple):
@@ -237,8 +236,5 @@ def _top(found: Sequence[Sequence[Any]], count: int) -> list[Any]:
 
 def _fuse(*rankings: Sequence[Any]) -> list[Any]:
     """Merge rankings by reciprocal rank fusion, since their scores are not comparable."""
-    rows: dict[str, Any] = {}
-    for ranking in rankings:
-        for rank, row in enumerate(ranking, 1):
-            rows.setdefault(row["urn"], {**row, "score": 0.0})["score"] += 1 / (_RRF_K + rank)
-    return sorted(rows.values(), key=lambda row: -row["score"])
+    fused = reciprocal_rank_fusion(rankings, itemgetter("urn"), [1] * len(rankings))
+    return [{**row, "score": score} for row, score in fused]

@@ -45,6 +45,8 @@ _RETAINED_KEYS: Final = 1000
 _VALUES_MAX: Final = 1_000_000
 _EAGER_ROWS_MIN: Final = 100_000
 _EAGER_ROWS_PER_VALUE: Final = 50
+_SEARCHED_ROWS_MIN: Final = 1000
+"""A search in a smaller collection reads its documents instead of a file."""
 _DETACHED_MAX: Final = 2
 _DISK_MARGIN: Final = 2
 """Builds leave this many times the disk's reserve free."""
@@ -178,6 +180,15 @@ class DerivedFileRegistry:
         key = self._key(collection, shards)
         if self._bytes_max and self._may_fit(key, names, _VALUES_MAX):
             self._request(self._get_valid(key, shards) or self._add(key, shards), names)
+
+    def record_search(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
+        """Record that a search filters or groups by some attributes."""
+        if self._count(self._key(collection, shards)) >= _SEARCHED_ROWS_MIN:
+            self.record_scan(collection, names, shards)
+
+    def is_small(self, collection: int, shards: ShardInstalls) -> bool:
+        """Whether a build is so quick that a search waits for it."""
+        return self._count(self._key(collection, shards)) < _EAGER_ROWS_MIN
 
     async def wait_for_build(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
         """Wait for a build that is under way, if it adds the missing attributes."""

@@ -129,8 +129,12 @@ class SearchIndexes:
 
     async def find(self, request: FindSearchIndex, shards: ShardInstalls, marks: IndexMarks) -> IndexState | None:
         """Return an index for a query's snapshot of `shards`, waiting for its build; None: scan the collection."""
-        index = self._find_or_create(request.kind, request.collection, request.names)
+        index = (self._find_or_create if request.may_build else self._find)(
+            request.kind, request.collection, request.names
+        )
         if index is None or index not in marks or not index.shards.items() >= set(shards):
+            return None
+        if not request.may_build and not (index.segments and index.is_intact()):
             return None
         await index.wait_until_usable(marks[index])
         return index.state(marks[index], request.cursors)

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from hashlib import sha256
+from itertools import accumulate, pairwise
 from pathlib import Path
 from typing import Any, BinaryIO, Final, Generic, NamedTuple, Protocol, TypeVar
 
@@ -24,8 +25,8 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.derived_files import Buffer, DerivedFiles
+from themis_server.indexes.paths import PathReader
 from themis_server.storage import keys as layout
-from themis_server.storage.attributes import text_reader
 from themis_server.storage.pages import Pair
 
 T = TypeVar("T")
@@ -67,7 +68,7 @@ class SegmentFormat(Protocol[T]):
 
     @property
     def attributes(self) -> Sequence[str]:
-        """The distinct attributes on which a row depends."""
+        """The names of the distinct paths on which a row depends."""
         ...
 
     def build(self, pages: Iterable[Sequence[bytes]], out: SectionWriter) -> Rows | None:
@@ -155,6 +156,16 @@ def key_list(keys: Keys) -> list[bytes]:
     return [joined[at : at + KEY_BYTES] for at in range(0, len(joined), KEY_BYTES)]
 
 
+def sorted_keys(segments: Sequence[Segment[T]], rows: Rows) -> Keys:
+    """Return the sorted storage keys of rows that are numbered through consecutive segments."""
+    rows, firsts = np.sort(rows), list(accumulate(map(len, segments), initial=0))
+    spans = zip(segments, firsts, pairwise(rows.searchsorted(firsts).tolist()), strict=False)
+    found = [segment.keys_at(rows[start:end] - first) for segment, first, (start, end) in spans if start < end]
+    keys = found[0] if len(found) == 1 else np.concatenate([NO_KEYS, *found])
+    keys.sort(kind="stable")
+    return keys
+
+
 def delete(parts: Iterable[Part[T]], keys: Keys) -> list[Part[T]]:
     """Return the parts without the rows of some keys."""
     return [part.without(part.segment.rows_of(keys)) for part in parts] if len(keys) else list(parts)
@@ -185,7 +196,7 @@ def outdated(form: SegmentFormat[T], parts: Sequence[Part[T]], keys: Keys, pages
 
 
 def _digests(form: SegmentFormat[T], entities: Sequence[bytes]) -> bytes:
-    columns = text_reader(form.attributes).scan([]).columns(entities)
+    columns = PathReader(form.attributes).columns(entities)
     return b"".join([sha256(b"\0".join(texts)).digest()[:_DIGEST_BYTES] for texts in zip(*columns, strict=True)])
 
 

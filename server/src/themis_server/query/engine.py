@@ -13,8 +13,10 @@ from themis_server.query.cost.plan_estimates import estimate_scans
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.journal import SEED_BITS, Journal, describe_request
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.execution.search_warnings import IN_SNAPSHOT, warn_of_scan
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
+from themis_server.query.optimizer import searchable_collections
 from themis_server.query.parameterization import parameterize
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
@@ -111,6 +113,9 @@ def execute_query(
     if statement.validates_reads and plan.writes.allows_phantoms:
         statement = msgspec.structs.replace(statement, validates_reads=False)
         return execute_query(statement, store, now_ms=now_ms, random=random, spill=spill)
+    if statement.is_snapshot and not statement.is_fragment:
+        for collection in searchable_collections(plan.block):
+            warn_of_scan(run, IN_SNAPSHOT, collection, run.store.count(collection))
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
 
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
@@ -202,7 +207,11 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     if statement.scatters:
         assert isinstance(store, ProbingStore)
         room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
-        search = ClusterSearch(store) if store.fragment_count > 1 and not statement.is_snapshot else None
+        search = (
+            ClusterSearch(store, has_old_nodes=statement.has_old_nodes)
+            if store.fragment_count > 1 and not statement.is_snapshot
+            else None
+        )
         store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES), search=search)
     return Run(
         store,

@@ -9,6 +9,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.indexes.paths import path_label
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.cost.cardinality import ARRAY_LENGTH, default_selectivity
@@ -20,6 +21,7 @@ from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.data_access import spelled_fields
+from themis_server.query.planner.document_paths import stored_path_name
 from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
@@ -277,7 +279,7 @@ class _Explainer:
             if projection.whole or projection.text or not projection.attributes
             else f", only {', '.join(sorted(projection.attributes))}"
         )
-        if step.key is not None:
+        if step.key is not None and not (step.knn or step.fulltext):
             return rows * min(_estimate_length(step.key) if isinstance(step.key, Array) else 1, count), "key lookup"
         if isinstance(step.index_range, GeoRange):
             index, first = step.index_range.index, step.index_range.limit
@@ -305,13 +307,15 @@ class _Explainer:
             return rows * max(count * selectivity, min(count, 1)), note
         if step.order is not None:
             return rows * count, f"ordered index scan using {step.order.index.name}{columns}"
+        columns = columns if step.key is None else f" among the given keys{columns}"
         if step.knn is not None:
-            return rows * min(count, step.knn.limit), f"vector search on {step.knn.attribute}{columns}"
+            found = count * _INDEX_SELECTIVITY if step.knn.limit is None else min(count, step.knn.limit)
+            return rows * found, f"vector search on {path_label(step.knn.attribute)}{columns}"
         if step.fulltext is not None:
             ranked = "ranked " if step.fulltext.formula is not None else ""
             return (
                 rows * count * _INDEX_SELECTIVITY,
-                f"{ranked}full-text search on {', '.join(step.fulltext.attributes)}{columns}",
+                f"{ranked}full-text search on {', '.join(map(path_label, step.fulltext.attributes))}{columns}",
             )
         if step.build_keys:
             self._build_filters |= {id(node) for node in step.build_filters}
@@ -473,7 +477,7 @@ def _is_served(condition: Node, scan: Scan) -> bool:
     if scan.knn is not None or (within is not None and within.limit is not None):
         return True  # it reads until enough rows have passed all filters
     if scan.fulltext is not None:
-        return any(isinstance(one, Attribute) and one.name in scan.fulltext.attributes for one in nodes(condition))
+        return any(stored_path_name(one, scan.variable) in scan.fulltext.attributes for one in nodes(condition))
     values: list[Node | None] = list(scan.probe_keys)
     if scan.key is not None:
         values = list(nodes(scan.key))

@@ -97,6 +97,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     is_from_plan: bool = False
     """Whether the text was printed from a plan, so that its conversions of references are explicit."""
     is_script: bool = False
+    has_old_nodes: bool = False
+    """Whether some nodes may run a release whose search tasks know no paths (see `scatter.searches`)."""
 
 
 class Plan(NamedTuple):
@@ -304,7 +306,10 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     if NORMALIZE in enabled and (normalized := normalize(block, constants)) is not block:
         optimizer.applied.append(NORMALIZE)
         block = normalized
-    if PUSH_DOWN_LIMITS in enabled and (limited := push_down_limits(block, parameters)) != block:
+    if (
+        PUSH_DOWN_LIMITS in enabled
+        and (limited := push_down_limits(block, parameters, is_fragment=statement.is_fragment)) != block
+    ):
         optimizer.applied.append(PUSH_DOWN_LIMITS)
         block = limited
     if (

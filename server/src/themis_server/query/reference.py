@@ -91,7 +91,8 @@ OPERATIONS: Final = (
     Operation(
         "SEARCH",
         ("FOR variable IN collection SEARCH condition [OPTIONS {...}]",),
-        "Full-text search. `ANALYZER(condition, name)` selects how strings are split into terms: "
+        "Full-text search in paths such as `d.body` or `d.comments[*].text`. "
+        "`ANALYZER(condition, name)` selects how strings are split into terms: "
         '`ANALYZER(d.body == "fox", "text_en")` matches documents with this term, `d.body IN words` those with any '
         "of several, and `words ALL IN d.body` those with all. `PHRASE`, `STARTS_WITH`, `LIKE`, `EXISTS` and "
         "`MIN_MATCH` may be used, and `BOOST(condition, factor)` weights a clause. In later operations, "

@@ -273,11 +273,27 @@ class TermWeight(NamedTuple):
     """If other nodes have part of the collection: all its documents and tokens, and the documents with the term."""
 
 
+class SearchFilter(NamedTuple):
+    """What else the entities of a search must satisfy. Those that do not may be omitted."""
+
+    predicates: Sequence[tuple[str, Predicate]] = ()
+    """Pairs of the name of an attribute path and a test of its value."""
+    uuids: Sequence[bytes] | None = None
+    """If set, the only ones that can pass. Fetching them is an alternative, so no index is built for such a search."""
+    splits_ties: bool = False
+    """Whether the first of entities with equal scores win, so that a ranking may deliver those in several batches."""
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The distinct paths of the predicates."""
+        return tuple(dict.fromkeys([name for name, _ in self.predicates]))
+
+
 class VectorQuery(NamedTuple):
     """A k-nearest-neighbor query."""
 
     attribute: str
-    """The attribute that holds the vectors."""
+    """The name of the path that holds the vectors (see `indexes.paths`)."""
     target: Sequence[float]
     """The query vector."""
     metric: str
@@ -287,7 +303,12 @@ class VectorQuery(NamedTuple):
     recall: float = 1.0
     """The required recall; below 1 the search may be approximate."""
     predicates: Sequence[tuple[str, Predicate]] = ()
-    """(attribute, predicate) pairs; entities that fail one may be omitted."""
+    uuids: Sequence[bytes] | None = None
+
+    @property
+    def where(self) -> SearchFilter:
+        """The `predicates` and `uuids`."""
+        return SearchFilter(self.predicates, self.uuids)
 
 
 class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
@@ -410,12 +431,26 @@ class Store(Protocol):
         ...
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query, possibly with false positives.
 
         With a formula they come by descending score, with order guaranteed between batches; otherwise in scan order.
         Returns None if a full scan is cheaper.
+        """
+        ...
+
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Return some attributes of exactly the entities that match, in scan order, without reading them.
+
+        `scanned` is the number of matches in a batch. Returns None if that needs a file that does not exist.
         """
         ...
 

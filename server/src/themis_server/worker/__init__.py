@@ -20,6 +20,7 @@ not know: HTTP, replication, authorization.
     search_indexes        finds a query's vector and full-text indexes, which `segment_reader` keeps current
     segment_writer        builds, flushes and merges their segments, as background jobs
     neighbor_search       the k-nearest-neighbor search in such segments; `fulltext` is the text search
+    row_mask              the rows of either search that can pass a query's filters
     decrypted_copies      an encrypted node's derived files in memory; workers ask for them with `shared_memory`
     batches, api_models   rows as JSON batches of bounded size; statistics, warnings and plans as API models
     language              the AQL reference for editors

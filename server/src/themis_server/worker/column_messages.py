@@ -20,6 +20,8 @@ class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
     number: int
     collection: int
     names: tuple[str, ...]
+    is_search: bool = False
+    """Whether it is instead a search that may need them, in a collection of any size."""
 
 
 class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
@@ -30,6 +32,8 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
     names: tuple[str, ...]
     reads_all: bool = False
     """Whether the query reads the whole collection before it returns a row."""
+    is_search: bool = False
+    """Whether they are for the row mask or the facets of a search."""
 
 
 class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):

@@ -25,7 +25,8 @@ from themis_server.indexes.columnar.column_file import (
     ColumnFileBuilder,
     IntArray,
 )
-from themis_server.indexes.segments import KEY_BYTES, Segment, key_array
+from themis_server.indexes.paths import PathReader
+from themis_server.indexes.segments import KEY_BYTES, Keys, Segment, key_array, key_list
 from themis_server.indexes.vector.vector_segment import VectorSegment
 from themis_server.query.store import (
     Collection,
@@ -37,7 +38,7 @@ from themis_server.query.store import (
     ReadStored,
 )
 from themis_server.storage import keys
-from themis_server.storage.pages import STEP, KeyReader
+from themis_server.storage.pages import STEP, KeyReader, values_at
 from themis_server.worker.channel import Channel
 from themis_server.worker.column_messages import (
     NOT_WRITTEN,
@@ -88,6 +89,8 @@ class ColumnProvider:
         self._channel = channel
         self._limit = limit
         self._is_watching = False
+        self._requested: set[tuple[int, tuple[str, ...]]] = set()
+        self._searched: dict[tuple[int, tuple[str, ...]], tuple[Snapshot, MergedColumns | None]] = {}
 
     def watch(self, collections: Iterable[Collection | None]) -> None:
         """Announce a full scan. It can build a file only if this precedes the query's snapshot."""
@@ -103,12 +106,14 @@ class ColumnProvider:
         progress: ReadProgress | None = None,
         *,
         reads_all: bool = False,
+        is_search: bool = False,
     ) -> MergedColumns | None:
         """Return columns for some attributes, building the file if the node asks for that; None if there is no file."""
         if collection not in snapshot.columns:
             return None
         channel, wanted = self._channel, tuple(names)
-        found = _file_info.decode(channel.call(FindColumns(channel.next_number(), collection, wanted, reads_all)))
+        request = FindColumns(channel.next_number(), collection, wanted, reads_all, is_search)
+        found = _file_info.decode(channel.call(request))
         if found is None:
             return None
         try:
@@ -130,15 +135,18 @@ class ColumnProvider:
             changed = tuple({*changed, *unresolved})
         return MergedColumns(columns, wanted, changed, collection, snapshot, self._limit)
 
-    def prefilter(
-        self, collection: int, predicates: Sequence[tuple[str, Predicate]], snapshot: Snapshot, rows: int
-    ) -> Passing | None:
-        """Return a pre-filter for a vector search; None if there is no column file yet."""
-        names = tuple(dict.fromkeys([name for name, _ in predicates]))
-        columns = self.find(collection, names, snapshot)
-        if columns is None:
-            self.report_scan(collection, names, rows)
-        return None if columns is None else columns.prefilter(predicates)
+    def request(self, collection: int, names: tuple[str, ...]) -> None:
+        """Announce that a search may need columns. It can build a file only if this precedes the query's snapshot."""
+        if names and (collection, names) not in self._requested:
+            self._requested.add((collection, names))
+            self._channel.notify(ReportScan(self._channel.next_number(), collection, names, is_search=True))
+
+    def find_for_search(self, collection: int, snapshot: Snapshot, names: tuple[str, ...]) -> MergedColumns | None:
+        """Like `find`, but ask the node only once, since a search may be repeated for many rows."""
+        known = self._searched.get((collection, names))
+        if known is None or known[0] is not snapshot:
+            known = self._searched[collection, names] = snapshot, self.find(collection, names, snapshot, is_search=True)
+        return known[1]
 
     def _build(
         self, wanted: DerivedFileInfo, collection: int, snapshot: Snapshot, progress: ReadProgress | None
@@ -241,6 +249,50 @@ class MergedColumns:
                     both = [old + list(new) for old, new in zip(found, updated, strict=True)]
                     found = [[column[at] for at in order] for column in both]
                 yield ColumnBatch(stop - start - (replaced.stop - replaced.start) + now.stop - now.start, found)
+
+    def key_filter(self, predicates: Sequence[tuple[str, Predicate]]) -> Callable[[Keys], Keys]:
+        """Return a function that drops the sorted storage keys that fail. It tests only the values that it meets."""
+        tests = [(self._columns.codes(name), self._values(name), predicate) for name, predicate in predicates]
+
+        def select(wanted: Keys) -> Keys:
+            rows = self._rows_of(wanted)
+            passes, left = np.ones(len(rows), np.bool_), np.flatnonzero(rows >= 0)
+            for codes, values, predicate in tests:
+                distinct, numbers = np.unique(codes[rows[left]], return_inverse=True)
+                passes[left] = np.fromiter(map(bool, map(predicate, values[distinct])), np.bool_)[numbers]
+                left = left[passes[left]]
+            return wanted[passes]
+
+        return select
+
+    def batches_at(self, wanted: Keys) -> Iterator[ColumnBatch]:
+        """Yield the attributes of existing entities, given their sorted storage keys."""
+        reader = PathReader(self._names)
+        for start in range(0, len(wanted), _BATCH_ROWS):
+            some = wanted[start : start + _BATCH_ROWS]
+            rows = self._rows_of(some)
+            known, changed = np.flatnonzero(rows >= 0), np.flatnonzero(rows < 0)
+            found = [np.empty(len(rows), np.object_) for _ in self._names]
+            for name, column in zip(self._names, found, strict=True):
+                column[known] = self._values(name)[self._columns.codes(name)[rows[known]]]
+            for at, stored in zip(changed.tolist(), values_at(self._view, key_list(some[changed])), strict=True):
+                assert stored is not None, "an index and a column file are read in one view"
+                for column, value in zip(found, reader.row(stored), strict=True):
+                    column[at] = value
+            yield ColumnBatch(len(rows), [column.tolist() for column in found])
+
+    def _rows_of(self, wanted: Keys) -> IntArray:
+        """Return the row of each of some sorted storage keys; -1 if its entity was written since the file."""
+        found, uuids = np.full(len(wanted), -1), wanted.view(_KEY_PARTS)["uuid"]
+        for shard, (first, end) in self._columns.shards.items():
+            span = slice(*wanted.searchsorted(np.array(keys.entity_range(shard, self._collection), wanted.dtype)))
+            if first < end and span.start < span.stop:
+                old = self._columns.uuids[first:end]
+                rows = old[:-1].searchsorted(uuids[span])
+                found[span] = np.where(old[rows] == uuids[span], rows + first, -1)
+        if self._changed:
+            found[np.isin(wanted, key_array(b"".join(chain(*self._changed.values()))))] = -1
+        return found
 
     def prefilter(self, predicates: Sequence[tuple[str, Predicate]]) -> Passing:
         """Return a pre-filter that evaluates the predicates once per distinct value."""

@@ -6,24 +6,27 @@ Rows are numbered through all segments, and statistics count only live rows, so 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import accumulate, pairwise
+from itertools import accumulate, chain
 from math import inf
 from typing import Final, NamedTuple
 
 import numpy as np
 
 from themis_server.indexes.fulltext.inverted_index import Field, IntArray, TextSegment, count_distinct, term_range
-from themis_server.indexes.segments import Part, key_list
+from themis_server.indexes.segments import Keys, Part, Rows, key_list, sorted_keys
 from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.execution.size_checks import NeedsWorker
-from themis_server.query.store import AllOf, TermMatch, TermWeight, TextQuery
+from themis_server.query.store import AllOf, ColumnBatch, TermMatch, TermWeight, TextQuery
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
+from themis_server.worker.row_mask import FindColumns, SearchMask
 
 _MATCHED_FRACTION_MAX: Final = 0.1
 """If a larger fraction of the collection matches, a full scan is faster."""
 _FIRST_BATCH: Final = 10
 """The size of the first batch of best matches; later batches double."""
+_UNRANKED_BATCH: Final = 32
+"""The same for matches that are unranked or tied; later batches quadruple."""
 _SCORE_TOLERANCE: Final = 1e-9
 """The rounding error that summation order can cause, relative to the highest score."""
 
@@ -46,6 +49,7 @@ class MergedTextIndex:
         """A search that reads more than `postings_max` postings raises `NeedsWorker`."""
         self.parts = parts
         self._view = snapshot
+        self._segments = [part.segment for part in parts]
         self._firsts = list(accumulate([len(part.segment) for part in parts], initial=0))
         self._postings_left = postings_max
         self._postings: dict[tuple[Field, str], Postings] = {}
@@ -75,15 +79,32 @@ class MergedTextIndex:
         return known
 
     def pages(
-        self, wanted: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self, wanted: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight], mask: SearchMask
     ) -> Iterator[Iterable[Pair]] | None:
         """Implement `query.store.Store.fulltext_search`."""
         found = self._matching(wanted)
+        if mask.has_keys and len(found):
+            listed = np.concatenate(
+                [
+                    part.live_rows() + first
+                    for part, first in zip(mask.restricted(self.parts), self._firsts, strict=False)
+                ]
+            )
+            found = np.intersect1d(found, listed, assume_unique=True)
         if formula is not None:
-            return self._ranked(found, formula, weights)
-        if len(found) > _MATCHED_FRACTION_MAX * self._firsts[-1]:
+            return self._ranked(found, formula, weights, mask)
+        if len(found) > _MATCHED_FRACTION_MAX * self._firsts[-1] and not mask.has_predicates:
             return None
-        return paged(entities_at(self._view, self._keys(found)))
+        batches = (self._entities(mask, keys) for keys in _growing(self._keys(found)))
+        return paged(chain.from_iterable(batches))
+
+    def columns(self, wanted: TextQuery, names: Sequence[str], find: FindColumns) -> Iterator[ColumnBatch] | None:
+        """Implement `query.store.Store.fulltext_columns`."""
+        found = self._matching(wanted)
+        if not names or not len(found):
+            return iter([ColumnBatch(len(found), [[] for _ in names])])
+        columns = find(tuple(names))
+        return None if columns is None else columns.batches_at(self._keys(found))
 
     def _matching(self, wanted: TextQuery) -> IntArray:
         """Return the rows that may match a text query, in ascending order."""
@@ -99,7 +120,7 @@ class MergedTextIndex:
         return rows[counts >= least]
 
     def _ranked(
-        self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TermWeight]
+        self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TermWeight], mask: SearchMask
     ) -> Iterator[Iterable[Pair]]:
         if not len(found):
             return
@@ -121,15 +142,26 @@ class MergedTextIndex:
         ranking = Ranking(_FIRST_BATCH)
         ranking.add(scores, _SCORE_TOLERANCE * float(np.abs(scores).max()))
         for positions in pages(ranking):
-            yield entities_at(self._view, self._keys(np.sort(found[positions])))
+            if not mask.splits_ties or len(positions) <= _UNRANKED_BATCH:
+                yield self._entities(mask, self._keys(found[positions]))
+                continue
+            # A page extends to the end of a tie, which may hold a large part of the collection.
+            is_tied = scores[positions] == scores[positions].min()
+            for keys in (self._keys(found[positions[~is_tied]]), *_growing(self._keys(found[positions[is_tied]]))):
+                yield self._entities(mask, keys)
 
-    def _keys(self, rows: IntArray) -> list[bytes]:
-        """Return the sorted keys of ascending rows."""
-        spans, keys = pairwise(rows.searchsorted(self._firsts).tolist()), []
-        for part, first, (start, end) in zip(self.parts, self._firsts, spans, strict=False):
-            if start < end:
-                keys += key_list(part.segment.keys_at(rows[start:end] - first))
-        return sorted(keys)
+    def _keys(self, rows: Rows) -> Keys:
+        return sorted_keys(self._segments, rows)
+
+    def _entities(self, mask: SearchMask, keys: Keys) -> Iterator[Pair]:
+        return entities_at(self._view, key_list(mask.select(keys)))
+
+
+def _growing(keys: Keys) -> Iterator[Keys]:
+    start, size = 0, _UNRANKED_BATCH
+    while start < len(keys):
+        yield keys[start : start + size]
+        start, size = start + size, 4 * size
 
 
 class FieldStatistics:

@@ -78,6 +78,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     validates_reads: bool = False
     transaction: OpenTransaction | None = None
     is_script: bool = False
+    has_old_nodes: bool = False
+    """See `Statement.has_old_nodes`."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -385,6 +387,8 @@ class FindSearchIndex(msgspec.Struct, array_like=True, frozen=True, tag=32):
     collection: int
     names: tuple[str, ...]
     cursors: list[LogCursor]
+    may_build: bool = True
+    """If not, only an index that is built already will do."""
 
 
 class IndexState(msgspec.Struct, array_like=True, frozen=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -43,29 +43,29 @@ class SearchIndexProvider:
         self._readers = readers
         self._channel = channel
         self._limit = limit
-        self._found: dict[tuple[IndexKind, int, tuple[str, ...]], tuple[Snapshot, Sequence[Part[Any]] | None]] = {}
+        self._found: dict[Hashable, tuple[Snapshot, Sequence[Part[Any]] | None]] = {}
 
     def watch(self, kind: IndexKind, collection: int, names: tuple[str, ...]) -> None:
         """Have the node create an index unless it has one. The query can use it only if this precedes its snapshot."""
         self._channel.notify(WatchSearchIndex(self._channel.next_number(), kind, collection, names))
 
     def find(
-        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot
+        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot, *, may_build: bool
     ) -> Sequence[Part[Any]] | None:
         """Return an index with at least these fields as of a snapshot, waiting for its build; None: scan instead."""
-        known = self._found.get((kind, collection, names))
+        known = self._found.get(key := (kind, collection, names, may_build))
         if known is None or known[0] is not snapshot:
-            known = self._found[kind, collection, names] = snapshot, self._find(kind, collection, names, snapshot)
+            known = self._found[key] = snapshot, self._find(kind, collection, names, snapshot, may_build)
         return known[1]
 
     def _find(
-        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot
+        self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot, may_build: bool
     ) -> Sequence[Part[Any]] | None:
         channel, readers, problem = self._channel, self._readers, ""
         for _ in range(_ATTEMPTS_MAX):
             # A failed attempt may have unmapped files, which resets their readers.
             cursors = [one.cursor for key, one in readers.items() if key.shards == snapshot.shards and one.cursor]
-            wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors)
+            wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors, may_build)
             with self._limit.lifted():  # the reader outlives this query
                 state = _index_state.decode(channel.call(wanted))
                 if state is None:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
+from functools import partial
 from typing import Any, Final, TypeVar
 
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
+from themis_server.indexes.paths import is_plain
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.indexes.segments import Part
@@ -18,9 +20,11 @@ from themis_server.query.routing import PredictedRouting, Target
 from themis_server.query.scatter.probes import Matches, Probe
 from themis_server.query.store import (
     Collection,
+    ColumnBatch,
     Columns,
     FragmentRows,
     Graph,
+    SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
@@ -48,11 +52,12 @@ from themis_server.worker.messages import (
     ReadPoints,
     RoutingRequest,
 )
-from themis_server.worker.neighbor_search import NeighborSearch
+from themis_server.worker.neighbor_search import PREFILTERED_MIN, NeighborSearch
 from themis_server.worker.query_view import QueryView
 from themis_server.worker.read_progress import reporting_to
 from themis_server.worker.remote_scan import RemoteScan
 from themis_server.worker.routed_lookups import RoutedLookups
+from themis_server.worker.row_mask import FindColumns, SearchMask
 from themis_server.worker.search_indexes import SearchIndexProvider
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.statistics import WorkerStatistics
@@ -244,7 +249,7 @@ class NodeStore:
         if reads_all and self._columns is not None:
             self._columns.watch(self._collections.values())
         snapshot = self._complete_snapshot(collection)
-        if self._columns is None or snapshot is None:
+        if self._columns is None or snapshot is None or not all(map(is_plain, names)):
             return None
         found = self._columns.find(collection.id, names, snapshot, self._progress, reads_all=reads_all)
         if found is None:
@@ -338,44 +343,72 @@ class NodeStore:
         self, collection: Collection, query: VectorQuery
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read entities in order of vector similarity; None: scan instead."""
-        found = self._search_index("vectors", collection, (vector_name(query.attribute, len(query.target)),))
+        where, names = query.where, (vector_name(query.attribute, len(query.target)),)
+        found = self._search_index("vectors", collection, names, where.names, may_build=where.uuids is None)
         if found is None:
             return None
-        (parts, snapshot), passing = found, None
-        if query.predicates and self._columns is not None:
-            rows = sum([len(part.segment) for part in parts])
-            passing = self._columns.prefilter(collection.id, query.predicates, snapshot, rows)
-        return NeighborSearch(parts, passing).pages(query, snapshot)
+        (parts, snapshot, find_columns), passing = found, None
+        if query.predicates and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
+            columns = find_columns(where.names)
+            passing = None if columns is None else columns.prefilter(query.predicates)
+        mask = SearchMask(where, find_columns)
+        return NeighborSearch(mask.restricted(parts), passing).pages(query, snapshot, mask)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute; None if there is no inverted index."""
         field = Field(attribute, analyzer)
-        found = self._fulltext_index(collection, [field])
-        return None if found is None else found.counts(field)
+        found = self._search_index("words", collection, field_names([field]))
+        return None if found is None else MergedTextIndex(*found[:2]).counts(field)
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
-        fields = [*fields_of(query), *[Field(worth.attribute, worth.analyzer) for worth in weights]]
-        found = self._fulltext_index(collection, list(dict.fromkeys(fields)))
-        return None if found is None else found.pages(query, formula, weights)
+        names = field_names([*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]])
+        found = self._search_index("words", collection, names, where.names, may_build=where.uuids is None)
+        if found is None:
+            return None
+        parts, snapshot, find_columns = found
+        return MergedTextIndex(parts, snapshot).pages(query, formula, weights, SearchMask(where, find_columns))
 
-    def _fulltext_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex | None:
-        found = self._search_index("words", collection, field_names(fields))
-        return None if found is None else MergedTextIndex(*found)
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Return attributes of the matches of a text query; None: read the entities instead."""
+        found = self._search_index("words", collection, field_names(fields_of(query)), tuple(names))
+        if found is None:
+            return None
+        parts, snapshot, find_columns = found
+        return MergedTextIndex(parts, snapshot).columns(query, names, find_columns)
 
     def _search_index(
-        self, kind: IndexKind, collection: Collection, names: tuple[str, ...]
-    ) -> tuple[Sequence[Part[Any]], Snapshot] | None:
+        self,
+        kind: IndexKind,
+        collection: Collection,
+        names: tuple[str, ...],
+        columns: tuple[str, ...] = (),
+        *,
+        may_build: bool = True,
+    ) -> tuple[Sequence[Part[Any]], Snapshot, FindColumns] | None:
+        """Find an index, and prepare for reading some `columns` beside it."""
         if self._indexes is None:
             return None
-        if not self.view.is_open:
+        if may_build and not self.view.is_open:
             self._indexes.watch(kind, collection.id, names)
-        snapshot = self._complete_snapshot(collection)
-        if snapshot is None or (parts := self._indexes.find(kind, collection.id, names, snapshot)) is None:
+        if self._columns is not None:
+            self._columns.request(collection.id, columns)
+        if (snapshot := self._complete_snapshot(collection)) is None:
             return None
-        return parts, snapshot
+        if (parts := self._indexes.find(kind, collection.id, names, snapshot, may_build=may_build)) is None:
+            return None
+        if self._columns is None:
+            return parts, snapshot, lambda _: None
+        return parts, snapshot, partial(self._columns.find_for_search, collection.id, snapshot)
 
     def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:
         """Run probes in one round."""

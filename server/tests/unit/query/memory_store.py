@@ -17,6 +17,7 @@ from themis_server.indexes.columnar.column_file import ColumnFile as ColumnFile
 from themis_server.indexes.columnar.column_file import ColumnFileBuilder
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
+from themis_server.indexes.paths import PathReader
 from themis_server.indexes.secondary import range_reads
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import scalar_prefix, tie_of
@@ -26,16 +27,17 @@ from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraints import Constraints
-from themis_server.query.execution.documents import decoder
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import (
     Collection,
+    ColumnBatch,
     Columns,
     CommitResult,
     CommitStatus,
     FragmentRows,
     Graph,
     Refusal,
+    SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
@@ -53,7 +55,8 @@ from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
 from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.columns import MergedColumns
-from themis_server.worker.fulltext import MergedTextIndex
+from themis_server.worker.fulltext import MergedTextIndex, fields_of
+from themis_server.worker.row_mask import SearchMask
 
 _PAGE = 100
 
@@ -253,11 +256,15 @@ class MemoryStore:
     ) -> Iterator[Sequence[tuple[bytes, bytes]]] | None:
         """Compare rounded vectors, and give the nearest first, three at a time."""
         self.asked.append(f"nearest of {collection.name}")
-        read = decoder([name for name, _ in query.predicates])
+        read = PathReader([name for name, _ in query.predicates]).row
         pairs = [
             (uuid, stored)
             for uuid, stored in sorted(self.stored[collection.name].items())
-            if all(test(value) for (_, test), value in zip(query.predicates, read(stored), strict=True))
+            if (query.uuids is None or uuid in query.uuids)
+            and (
+                not query.predicates
+                or all(test(one) for (_, test), one in zip(query.predicates, read(stored), strict=True))
+            )
         ]
         form, prefix = VectorFormat([vector_name(query.attribute, len(query.target))]), entity_prefix(1, collection.id)
         vectors, ranking = segment_of(form, [(prefix + uuid, stored) for uuid, stored in pairs]).content, Ranking(3)
@@ -267,21 +274,34 @@ class MemoryStore:
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return term statistics if `has_words` is set."""
-        return self._words(collection).counts(Field(attribute, analyzer)) if self.has_words else None
+        return self._words(collection, [field := Field(attribute, analyzer)]).counts(field) if self.has_words else None
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query."""
         if not self.has_words:
             return None
         self.asked.append(f"words of {collection.name}")
-        return self._words(collection).pages(query, formula, weights)
+        fields = [*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]]
+        return self._words(collection, fields).pages(query, formula, weights, SearchMask(where))
 
-    def _words(self, collection: Collection) -> MergedTextIndex:
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Count the matches of a full-text query. There are no column files."""
+        return (
+            self._words(collection, fields_of(query)).columns(query, names, lambda _: None) if self.has_words else None
+        )
+
+    def _words(self, collection: Collection, fields: Iterable[Field]) -> MergedTextIndex:
         """The entities alternate between two segments."""
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
-        fields = [Field(name, analyzer) for name in ("title", "body") for analyzer in ("text_en", "text_de", "text_fr")]
         form, pairs = TextFormat(field_names(fields)), sorted(stored.items())
         return MergedTextIndex([Part(segment_of(form, pairs[at::2])) for at in (0, 1)], _Stored(stored))
 

@@ -50,12 +50,18 @@ class Data:
         self.parts = [
             segments.Part(segment_of(FORMAT, some)) for some in (pairs[:4000], pairs[4000:5500], pairs[5500:])
         ]
-        with PLAINTEXT_FILES.create(folder / "columns") as file:
+        self.folder = folder
+        self.has_columns = True
+        self.build_columns()
+
+    def build_columns(self) -> None:
+        path = self.folder / f"columns{len(list(self.folder.iterdir()))}"
+        with PLAINTEXT_FILES.create(path) as file:
             builder = ColumnFileBuilder(file, ["n"], COUNT)
             for shard in SHARDS:
                 builder.add_shard(shard, [self.pairs(shard)])
             builder.finish()
-        self.columns = ColumnFile(PLAINTEXT_FILES.map(folder / "columns"))
+        self.columns = ColumnFile(PLAINTEXT_FILES.map(path))
 
     def pairs(self, shard: int) -> list[tuple[bytes, bytes]]:
         start = keys.entity_prefix(shard, COLLECTION)
@@ -79,7 +85,7 @@ class Data:
     def found(self, near: VectorQuery, *, numbers_max: int = 1 << 40) -> list[bytes]:
         """Return whom a search finds until enough pass all tests, as a query would."""
         passing = None
-        if near.predicates:
+        if near.predicates and self.has_columns:
             current = MergedColumns(self.columns, ["n"], list(self.changed), COLLECTION, self)
             passing = current.prefilter(near.predicates)
         search = NeighborSearch(self.parts, passing, numbers_max)
@@ -135,6 +141,16 @@ def test_a_filtered_search_finds_all_that_match(data: Data, part: float) -> None
     assert recall(data, about) > 0.85
     everything = about[0]._replace(limit=COUNT)
     assert len(data.found(everything)) == len(data.nearest(everything)) == COUNT * part
+
+
+@pytest.mark.parametrize("has_columns", [True, False])
+def test_the_recall_holds_if_the_filter_keeps_only_distant_vectors(data: Data, has_columns: bool) -> None:
+    for document in data.documents.values():
+        document["n"] = int(np.argmin(np.linalg.norm(MIDDLES - document["v"], axis=1))) % 4
+    data.build_columns()
+    data.has_columns = has_columns
+    far = [one["v"] for one in data.documents.values() if one["n"]][:15]
+    assert recall(data, [VectorQuery("v", to, "cosine", 10, 0.95, [("n", lambda n: n == 0)]) for to in far]) >= 0.95
 
 
 def test_what_was_written_since_is_found_and_what_was_deleted_is_not(data: Data) -> None:

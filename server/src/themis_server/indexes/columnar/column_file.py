@@ -21,7 +21,8 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PACKED, PackedReferences, ReferencePacker
-from themis_server.storage import attributes, exact_json
+from themis_server.indexes.paths import PathReader
+from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 UUID_BYTES: Final = 16
@@ -95,12 +96,12 @@ class ColumnFileBuilder:
 
         Args:
             file: empty, and open for writing.
-            names: the attributes to store.
+            names: those of the attribute paths to store.
             values_max: the largest number of distinct values in a column.
             old: a previous file from which `merge` copies rows.
         """
         self._file = file
-        self._texts = attributes.text_reader(names).scan().columns
+        self._texts = PathReader(names).columns
         self._old = old
         self._encoders = [
             _DictionaryEncoder(name, values_max, {} if old is None else old.dictionary(name)) for name in names

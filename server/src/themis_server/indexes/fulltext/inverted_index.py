@@ -25,9 +25,9 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.derived_files import Buffer
-from themis_server.indexes.fulltext.analyzers import strings_in, term_cache, tokenize
+from themis_server.indexes.fulltext.analyzers import IDENTITY, strings_in, term_cache, tokenize
+from themis_server.indexes.paths import PathReader
 from themis_server.indexes.segments import Keys, RowMask, Rows, SectionWriter
-from themis_server.storage.attributes import text_reader
 
 _SECTIONS: Final = 5
 _ROW_BITS: Final = 32
@@ -43,7 +43,7 @@ _value: Final = msgspec.json.Decoder().decode
 
 
 class Field(NamedTuple):
-    """An attribute and the analyzer that tokenizes its strings."""
+    """The name of an attribute path, and the analyzer that tokenizes its strings."""
 
     attribute: str
     analyzer: str
@@ -100,13 +100,14 @@ class _Inverter(dict[str, list[int]]):
 
     def __init__(self, analyzer: str) -> None:
         super().__init__()
-        self._terms = term_cache(analyzer)
+        self._terms = None if analyzer == IDENTITY else term_cache(analyzer)
         self._ids: dict[str, int] = {}
         self._lengths = array("I")
         self.tokens = array("I")
 
     def __missing__(self, word: str) -> list[int]:
-        numbers = self[word] = [self._ids.setdefault(term, len(self._ids)) for term in self._terms[word]]
+        terms = (word,) if self._terms is None else self._terms[word]
+        numbers = self[word] = [self._ids.setdefault(term, len(self._ids)) for term in terms]
         return numbers
 
     def add(self, texts: Iterable[bytes]) -> None:
@@ -116,7 +117,8 @@ class _Inverter(dict[str, list[int]]):
             before = len(tokens)
             if text != _NULL:
                 for string in strings_in(_value(text)):
-                    tokens.extend(chain.from_iterable(map(self.__getitem__, tokenize(string))))
+                    words = [string] if self._terms is None else tokenize(string)
+                    tokens.extend(chain.from_iterable(map(self.__getitem__, words)))
             self._lengths.append(len(tokens) - before)
 
     def sections(self) -> list[bytes]:
@@ -183,7 +185,7 @@ class TextFormat:
 
     def _runs(self, pages: Iterable[Sequence[bytes]]) -> Iterator[list[bytes]]:
         """Yield the sections of consecutive parts of the entities; at least one, which may have no rows."""
-        columns, pages, is_full = text_reader(self.attributes).scan([]).columns, iter(pages), True
+        columns, pages, is_full = PathReader(self.attributes).columns, iter(pages), True
         while is_full:
             inverters, is_full = [_Inverter(field.analyzer) for field in self._fields], False
             for page in pages:

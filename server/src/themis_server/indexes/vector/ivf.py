@@ -28,6 +28,7 @@ _BATCH_ROWS: Final = 4096
 _CALIBRATION_QUERIES: Final = 128
 _NEIGHBOR_COUNTS: Final = (10, 20, 50, 100, 200, 500, 1000)
 """The neighbor counts that are calibrated. At 10% selectivity, probe for 100 neighbors to return 10."""
+NEIGHBORS_MAX: Final = _NEIGHBOR_COUNTS[-1]
 _COUNT_TOLERANCE: Final = 1.2
 """A calibrated count also serves requests up to this many times larger."""
 _LEVELS: Final = 100

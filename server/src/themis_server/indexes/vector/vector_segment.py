@@ -21,10 +21,10 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.derived_files import Buffer
+from themis_server.indexes.paths import PathReader
 from themis_server.indexes.segments import Rows, SectionWriter
 from themis_server.indexes.vector.ivf import Floats, partition
 from themis_server.indexes.vector.ranking import Matrix
-from themis_server.storage.attributes import text_reader
 
 DIMENSIONS_MAX: Final = 16_384
 _BATCH_BYTES: Final = 4 << 20
@@ -75,7 +75,7 @@ class VectorFormat:
         dimension, _, attribute = name.partition(":")
         self._dimension = int(dimension)
         self.attributes = [attribute]
-        self._texts = text_reader(self.attributes).scan([]).columns
+        self._texts = PathReader(self.attributes).columns
         numbers = [(field, kind, (self._dimension,)) for field, kind in _FIELDS[2:]]
         self._record = np.dtype([*_FIELDS[:2], *numbers])
         self._batch_rows = _BATCH_BYTES // self._record.itemsize + 1

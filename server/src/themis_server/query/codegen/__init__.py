@@ -7,6 +7,7 @@ comparisons     binary operators, with fast paths for common types
 arrays          array expansions and matches
 aggregation     the aggregates of a COLLECT
 full_scans      whether a scan is read to its end, and may count equal rows
+searches        vector and full-text searches
 joins           hash joins and semi-join filters
 graph           traversals and path searches
 modifications   write operations

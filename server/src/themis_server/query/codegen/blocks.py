@@ -16,7 +16,7 @@ from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.full_scans import emit_scan_options
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
-from themis_server.query.codegen.index_scans import emit_deductions, emit_fulltext_scan, emit_geo_scan, emit_index_scan
+from themis_server.query.codegen.index_scans import emit_deductions, emit_geo_scan, emit_index_scan
 from themis_server.query.codegen.joins import (
     emit_documents,
     emit_key_lookup,
@@ -28,8 +28,9 @@ from themis_server.query.codegen.joins import (
 from themis_server.query.codegen.modifications import emit_modify, emit_track_source
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.codegen.read_ahead import emit_read_ahead
+from themis_server.query.codegen.searches import emit_search
 from themis_server.query.codegen.windows import emit_window
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader, FieldReader, decoder
+from themis_server.query.execution.documents import DocumentReader, FieldReader, decoder
 from themis_server.query.execution.gather import row_decoder
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.optimizer.scans import following_conditions
@@ -102,9 +103,9 @@ class BlockWriter:
         self._profiler = profiler
         self._at = 0
         self.sort_buffer = ""
-        """The name of the next SORT's input list, if a search watches its length to stop early."""
+        """The name of the next SORT's input list, if a geo search watches its length to stop early."""
         self.demands: dict[str, tuple[Variable, int]] = {}
-        """The variable and limit of each ordered scan whose consumer is yet to come, by the name of its `Demand`."""
+        """The variable and limit of each ordered scan or search that awaits its consumer, by its `Demand`'s name."""
         self.row_weight = ""
         """The name of the number of rows that the current one stands for in the next COLLECT; empty: one."""
         self.skipped = ""
@@ -122,6 +123,8 @@ class BlockWriter:
         self._documents: dict[int, tuple[DocumentBinding, str]] = {}
         self.counters: dict[int, str] = {}
         """By variable, the index scanners that may return empty rows in place of documents that pass the filters."""
+        self.matched: dict[int, str] = {}
+        """By the `id()` of a condition, the test that skips it for a row that a full-text index has decided."""
         self.hash_tables: dict[int, str] = {}
         """The Python name of each join's hash table, by the id of its scan variable."""
 
@@ -183,6 +186,7 @@ class BlockWriter:
                 self.read(condition)
                 counters = [self.counters[one] for one in used_variables(condition) if one in self.counters]
                 unless = "".join([f"not {counter}.is_counting and " for counter in counters])
+                unless += self.matched.get(id(condition), "")
                 write.function.line(f"if {unless}not {write.truth(condition)}: continue")
             case Compute(variable, value):
                 self.read(value)
@@ -378,8 +382,12 @@ class BlockWriter:
         self.applied_filters += equalities
         entity, read = self.entity(step)
         collection = write.constant(step.collection)
+        is_search = step.knn is not None or step.fulltext is not None
+        keys = write.name("t") if is_search and step.key is not None else ""
         if step.key is not None:
-            source = emit_key_lookup(self, step, is_equality=bool(equalities))
+            source = emit_key_lookup(self, step, is_equality=bool(equalities), keys=keys)
+        elif is_search and write.is_speculative:
+            source = "()"  # a search sends no probes that could be read ahead
         elif step.build_keys:
             source = emit_probe(self, step)
         elif write.function.repeats and not step.is_volatile:
@@ -399,11 +407,8 @@ class BlockWriter:
                 f"IncrementalSort(run, {index}, {step.order.fields}, descends={descends})"
             )
             source = f"({self._incremental_sort}.scan({collection}, {read}) or {source})"
-        if step.knn is not None:
-            source = f"({write.attempted(self._vector_scan(step, collection, read), 'None', step.knn)} or {source})"
-        if step.fulltext is not None:
-            search = emit_fulltext_scan(self, step, collection, read)
-            source = f"({write.attempted(search, 'None', step.fulltext)} or {source})"
+        if is_search and not write.is_speculative:
+            source = f"({emit_search(self, step, keys)} or {source})"
         if isinstance(step.index_range, GeoRange):
             search = emit_geo_scan(self, step.index_range, collection, read)
             source = f"({write.attempted(search, 'None', step.index_range)} or {source})"
@@ -417,22 +422,6 @@ class BlockWriter:
         write.bindings[step.variable.id] = entity
         self._live.append(step.variable.id)
         write.function.loop(f"for {entity.target()}{self.row_weight} in {source}")
-
-    def _vector_scan(self, step: Scan, collection: str, read: str) -> str:
-        """Generate a vector search, which evaluates to None if a full scan is needed."""
-        write, knn = self.write, step.knn
-        assert knn is not None
-        self.read(knn, in_loop=False)
-        self.sort_buffer = write.once("[]")
-        recall = "1.0" if knn.options is None else f"recall_of({write.value(knn.options)})"
-        near = f"{write.value(knn.target)}, {knn.attribute!r}, {knn.metric!r}, {knn.limit}, {recall}"
-        entity, _ = self.entity(step)
-        tests = ""
-        for name, condition in self._attribute_predicates(step):
-            if name not in SYSTEM_ATTRIBUTES:
-                binding = DocumentBinding(step.variable.id, entity.documents, {name: 0})
-                tests += f"({name!r}, {self._predicate(binding, step.variable.id, name, condition)}), "
-        return f"vector_scan(run, {collection}, {read}, {self.sort_buffer}, {near}, ({tests}))"
 
     def pushed_predicates(self, step: Scan) -> str:
         """Generate the scan argument with the single-attribute predicates that can be pushed into it."""

@@ -1,4 +1,4 @@
-"""Generates the calls that read a collection through a secondary, geo or full-text index."""
+"""Generates the calls that read a collection through a secondary or geo index."""
 
 from __future__ import annotations
 
@@ -28,19 +28,6 @@ if TYPE_CHECKING:
 
 _UNORDERED: Final = "run.report_change('gave up the ordered scan')"
 _UNCOUNTED: Final = "run.report_change('read documents to count them')"
-
-
-def emit_fulltext_scan(blocks: BlockWriter, step: Scan, collection: str, read: str) -> str:
-    """Generate a full-text search, which evaluates to None if a full scan is needed."""
-    write, fulltext = blocks.write, step.fulltext
-    assert fulltext is not None
-    blocks.read(fulltext, in_loop=False)
-    query = write.value(fulltext.query)
-    if fulltext.formula is None or fulltext.weights is None:
-        return f"fulltext_scan(run, {collection}, {read}, {query})"
-    blocks.sort_buffer = write.once("[]")
-    best = f"{write.value(fulltext.formula)}, {write.value(fulltext.weights)}, {blocks.sort_buffer}, {fulltext.limit}"
-    return f"fulltext_scan(run, {collection}, {read}, {query}, {best})"
 
 
 def emit_geo_scan(blocks: BlockWriter, geo_range: GeoRange, collection: str, read: str) -> str:

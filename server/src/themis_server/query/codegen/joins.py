@@ -36,13 +36,19 @@ _PARTITIONED_MIN: Final = 250_000
 """A smaller build side fits in memory or has large documents, so its probes need not pay for a chance to partition."""
 
 
-def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> str:
-    """Return the expression for the documents with the current row's keys. In a loop, rows are looked up in batches."""
+def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool, keys: str = "") -> str:
+    """Return the expression for the documents with the current row's keys, which are assigned to `keys` if given.
+
+    In a loop, rows are looked up in batches.
+    """
     write, (_, read) = blocks.write, blocks.entity(step)
     assert step.key is not None
     blocks.read(step.key)
     arguments = f"run, {write.constant(step.collection)}, {read}"
     key = write.attempted(write.value(step.key), "ALL_KEYS", step.key)
+    if keys:
+        write.function.line(f"{keys} = {key}")
+        key = keys
     if step.is_volatile:
         return f"KeyLookup({arguments})({key})"
     if not _is_key_join(blocks, step):
@@ -51,8 +57,13 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool) -> st
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
 
 
+def _has_index(step: Scan) -> bool:
+    """Whether an index range or a search is tried before the key lookup or the hash join of a scan."""
+    return step.index_range is not None or step.knn is not None or step.fulltext is not None
+
+
 def _is_key_join(blocks: BlockWriter, step: Scan) -> bool:
-    if step.key is None or step.is_volatile or not blocks.write.function.has_looped:
+    if step.key is None or step.is_volatile or _has_index(step) or not blocks.write.function.has_looped:
         return False
     # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
     return not any(map(has_writing_subquery, blocks.steps))
@@ -109,7 +120,7 @@ def _document_calls(node: Node) -> Iterator[Call]:
 def is_enforced(before: Sequence[Step], condition: Node) -> bool:
     """Whether some steps end in a hash join that already enforces a filter's condition."""
     scan = next((step for step in reversed(before) if not isinstance(step, Filter)), None)
-    if not isinstance(scan, Scan) or scan.index_range is not None or may_fail(*scan.build_keys, *scan.probe_keys):
+    if not isinstance(scan, Scan) or _has_index(scan) or may_fail(*scan.build_keys, *scan.probe_keys):
         return False
     if isinstance(condition, Binary) and condition.operator == "==":
         sides = ((condition.left, condition.right), (condition.right, condition.left))
@@ -125,7 +136,7 @@ def emit_probe(blocks: BlockWriter, step: Scan) -> str:
     key = _key(write, step.probe_keys)
     if may_fail(*step.build_keys, *step.probe_keys):
         return f"{table}.candidates({key})"
-    if step.index_range is not None:  # build the table only if the index is not used
+    if _has_index(step):  # build the table only if the index is not used
         return f"{table}().get({key}, ())"
     if _may_partition(blocks, step):
         return blocks.pipe(key, f"{table}.join")
@@ -139,7 +150,7 @@ def _may_partition(blocks: BlockWriter, step: Scan) -> bool:
     """Whether all probe rows are needed, and the build side is large enough for a Grace join."""
     if blocks.count is None or blocks.repeats or not blocks.write.function.has_looped or blocks.may_end_early():
         return False
-    return step.fulltext is None and step.knn is None and blocks.count(step.collection) >= _PARTITIONED_MIN
+    return blocks.count(step.collection) >= _PARTITIONED_MIN
 
 
 def emit_semi_joins(blocks: BlockWriter, step: Scan) -> str:
@@ -200,7 +211,7 @@ def _build_function(blocks: BlockWriter, step: Scan) -> str:
 def _used_after_join(blocks: BlockWriter, step: Scan) -> str | None:
     """Return a projected entity with nulls for the attributes that only the join uses; None if there are none."""
     (entity, _), steps = blocks.entity(step), blocks.steps
-    if not entity.is_projected or entity.positions is None or step.index_range is not None:
+    if not entity.is_projected or entity.positions is None or _has_index(step):
         return None
     first = next(at for at, other in enumerate(steps) if other is step) + 1
     later = [

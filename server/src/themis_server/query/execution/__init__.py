@@ -4,8 +4,10 @@ scan              full scans and key lookups
 index_scan        secondary index scans
 routed_scan       lookups in unique and global indexes
 geo_search        geospatial index scans
+search_loop       what the next two share
 vector_search     nearest-neighbor scans
 fulltext_search   inverted index scans
+search_warnings   the warning about a search that has to scan
 hash_join         hash tables for joins, in memory or on disk
 key_join          batched joins by key
 gather            rows from the fragments of a distributed query

@@ -72,7 +72,7 @@ def geo_nearest_scan(
     if point is None or not collection.id:
         return None
     rings = _rings(run, collection, index, point, is_plain=is_plain)
-    return chain.from_iterable(map(read, read_until(run, collection, rows, count, rings)))
+    return chain.from_iterable(map(read, read_until(run, collection, lambda: len(rows) >= count, rings)))
 
 
 def _rings(

@@ -369,9 +369,9 @@ def spans_by_index(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:
 
 
 def read_until(
-    run: Run, collection: Collection, rows: Sequence[Any], count: int, batches: Iterator[Iterable[Pair] | None]
+    run: Run, collection: Collection, is_enough: Callable[[], bool], batches: Iterator[Iterable[Pair] | None]
 ) -> Iterator[Sequence[Pair]]:
-    """Yield entire batches until `rows` has `count` entries. If that takes too many, scan the rest unordered."""
+    """Yield entire batches until they are enough. If that takes too many, scan the rest unordered."""
     seen: set[bytes] = set()
     for batch in batches:
         if batch is None:
@@ -379,7 +379,7 @@ def read_until(
         for page in count_lookups(run, paged(batch)):
             yield page
             seen.update([uuid for uuid, _ in page])
-        if len(rows) >= count:
+        if is_enough():
             return
         if is_scan_cheaper(run, collection, len(seen)):
             break

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import chain
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Final
 
-from themis_server.query.execution.index_scan import read_until
-from themis_server.query.execution.scan import Read
-from themis_server.query.run import Run
-from themis_server.query.store import Collection, Predicate, VectorQuery
+from themis_server.query.execution.ordered_scan import Demand
+from themis_server.query.execution.search_loop import SearchLoop
+from themis_server.query.store import SearchFilter, VectorQuery
 from themis_server.query.values.arrays import NUMBERS
+from themis_server.query.values.nearness import nearness_of
+from themis_server.storage.pages import Pair
 
+_FIRST_BATCH: Final = 10
+"""The size of the first batch of a search that only a bound ends."""
 DEFAULT_RECALL: Final = 0.95
 """The default recall of an approximate search over many vectors."""
 
@@ -23,20 +25,50 @@ def recall_of(options: Any) -> float:
 
 
 def vector_scan(
-    run: Run,
-    collection: Collection,
-    read: Read,
-    rows: Sequence[Any],
-    target: Any,
+    loop: SearchLoop,
+    where: SearchFilter | None,
+    demand: Demand | None,
     attribute: str,
     metric: str,
-    limit: int,
+    target: Any,
     recall: float,
-    predicates: Sequence[tuple[str, Predicate]],
+    bound: Any,
 ) -> Iterator[Any] | None:
-    """Return documents nearest first until `rows` has `limit` entries; None if a full scan is needed."""
-    if not collection.id or target.__class__ is not list or not target or not NUMBERS.issuperset(map(type, target)):
+    """Return documents nearest first, until a demand is met or one is beyond a bound; None if there is no search."""
+    if where is None or target.__class__ is not list or not target or not NUMBERS.issuperset(map(type, target)):
         return None
-    query = VectorQuery(attribute, [float(number) for number in target], metric, limit, recall, predicates)
-    pages = run.store.vector_search(collection, query)
-    return None if pages is None else chain.from_iterable(map(read, read_until(run, collection, rows, limit, pages)))
+    has_bound = bound.__class__ in NUMBERS
+    if demand is None and not has_bound:
+        return None
+    numbers = [float(number) for number in target]
+    query = VectorQuery(
+        attribute,
+        numbers,
+        metric,
+        _FIRST_BATCH if demand is None else demand.rows,
+        recall,
+        where.predicates,
+        where.uuids,
+    )
+    if (batches := loop.run.store.vector_search(loop.collection, query)) is None:
+        return None
+    if has_bound:
+        batches = _within(batches, nearness_of(attribute, numbers, metric), -bound if metric == "distance" else bound)
+    return loop.rows(batches, demand or Demand(1))  # nothing is deducted from that one
+
+
+def _within(
+    batches: Iterator[Iterable[Pair]], nearness: Callable[[bytes], float], least: float
+) -> Iterator[Iterable[Pair]]:
+    """End with the first batch that has an entity beyond the bound. Each must be consumed before the next."""
+    is_beyond = False
+
+    def watched(pair: Pair) -> Pair:
+        nonlocal is_beyond
+        is_beyond = is_beyond or nearness(pair[1]) < least
+        return pair
+
+    for batch in batches:
+        yield map(watched, batch)
+        if is_beyond:
+            return

@@ -19,17 +19,19 @@ from themis_server.indexes.fulltext.analyzers import (
     strings_in,
     terms_by_position,
 )
+from themis_server.indexes.paths import PathReader, PathStep, path_name
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.execution.scan import scan_pages
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.scatter.searches import ClusterStatistics
 from themis_server.query.store import Collection, TermStatistics
+from themis_server.query.values.arrays import key_of
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
-from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage import attributes
+from themis_server.query.values.relevance import FACTOR_MAX, RRF_K, RelevanceFormula, reciprocal_rank_fusion, term_list
 
 _CACHE_SIZE: Final = 64
 
@@ -74,15 +76,20 @@ def check_analyzer(analyzer: Any) -> str:
         'WORDS("université", "text_fr", false)': '["univers"]',
         'WORDS(5, "text_en")': "[]",
         'WORDS([1, ["a b"]], "identity")': '[1, "a b"]',
+        'WORDS([1, "foxes"], "text_en", true, true)': '["fox", 1]',
     },
 )
-def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True) -> list[Any]:
+def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True, with_scalars: Any = False) -> list[Any]:
     """Return the terms of a string, or of all strings in an array, as one flat array. SEARCH matches these.
 
     A word whose unaccented spelling has a different stem also gives that stem, unless `with_unaccented` is false.
+    With `with_scalars`, numbers and Booleans follow the terms.
     """
     if analyzer == IDENTITY:
         return list(_flatten(value))
+    if with_scalars is not False and to_bool(with_scalars):
+        scalars = [one for one in _flatten(value) if isinstance(one, int | float)]
+        return words(run, value, analyzer, with_unaccented) + scalars
     if not to_bool(with_unaccented):
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
     if value.__class__ is not str:
@@ -160,11 +167,40 @@ def tfidf(run: Run, document: Any, normalizes: Any = False) -> Any:
     return _score(run, document, RelevanceFormula("TFIDF", 0, float(to_bool(normalizes))))
 
 
+@function(
+    "RANK_FUSION",
+    examples={
+        'RANK_FUSION([["a", "b"], ["b"]], null, 0)': '[{"value": "b", "score": 1.5}, {"value": "a", "score": 1}]',
+        'RANK_FUSION([["a", "b"], ["b", "a"]], [1, 3])[*].value': '["b", "a"]',
+    },
+)
+def rank_fusion(run: Run, rankings: Any, weights: Any = None, k: Any = RRF_K) -> Any:
+    """Merge rankings, each best first, by reciprocal rank fusion into objects with `value` and `score`, best first.
+
+    A value's score is the sum of weight / (k + rank) over the rankings that have it.
+    """
+    if rankings.__class__ is not list or any(ranking.__class__ is not list for ranking in rankings):
+        return warn_invalid(run, "RANK_FUSION", "the rankings must be an array of arrays")
+    if weights is None:
+        weights = [1] * len(rankings)
+    if weights.__class__ is not list or len(weights) != len(rankings) or not all(map(_is_factor, weights)):
+        problem = f"the weights must be an array of {len(rankings)} numbers from 0 to 1e100, one for each ranking"
+        return warn_invalid(run, "RANK_FUSION", problem)
+    if not _is_factor(k):
+        return warn_invalid(run, "RANK_FUSION", "k must be a number from 0 to 1e100")
+    fused = reciprocal_rank_fusion(rankings, key_of, weights, k)
+    return [{"value": value, "score": finite(run, score, "RANK_FUSION")} for value, score in fused]
+
+
+def _is_factor(value: Any) -> bool:
+    return isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value <= FACTOR_MAX
+
+
 class ScoredField(NamedTuple):
     """The SEARCH terms for one attribute, and a document's terms in it."""
 
     collection: str
-    path: list[str]
+    path: list[PathStep]
     analyzer: str
     document_terms: list[str]
     """The document's terms."""
@@ -176,11 +212,13 @@ class ScoredField(NamedTuple):
 def _score(run: Run, document: list[list[Any]], formula: RelevanceFormula) -> Any:
     score = 0.0
     for field in [ScoredField(*item) for item in document]:
-        if not field.document_terms:
+        # Only stored strings are terms, and have statistics.
+        searched, length = term_list(field.query_terms), len(field.document_terms)
+        if field.analyzer == IDENTITY:
+            length = len(term_list(field.document_terms))
+        if not length or not searched or field.path[0] in SYSTEM_ATTRIBUTES:
             continue
         counts = term_statistics(run, field.collection, field.path, field.analyzer)
-        length = len(field.document_terms)
-        searched = field.query_terms if field.query_terms.__class__ is list else [field.query_terms]
         if isinstance(counts, ClusterStatistics):
             counts.load(searched)
         for word in searched:
@@ -193,14 +231,14 @@ def _score(run: Run, document: list[list[Any]], formula: RelevanceFormula) -> An
     return finite(run, score, formula.name)
 
 
-def term_statistics(run: Run, name: str, path: list[str], analyzer: str) -> TermStatistics:
+def term_statistics(run: Run, name: str, path: list[PathStep], analyzer: str) -> TermStatistics:
     """Return the term statistics of a collection's attribute, computed once per query."""
 
     def count() -> TermStatistics:
         collection = run.store.collection(name)
         assert collection is not None
-        indexed = run.store.term_statistics(collection, path[0], analyzer) if len(path) == 1 else None
-        return _ScannedTermStatistics(run, collection, path, analyzer) if indexed is None else indexed
+        indexed = run.store.term_statistics(collection, attribute := path_name(path), analyzer)
+        return _ScannedTermStatistics(run, collection, attribute, analyzer) if indexed is None else indexed
 
     return run.shared(("words", name, *path, analyzer), count)
 
@@ -208,14 +246,12 @@ def term_statistics(run: Run, name: str, path: list[str], analyzer: str) -> Term
 class _ScannedTermStatistics:
     """`TermStatistics` computed by a full scan."""
 
-    def __init__(self, run: Run, collection: Collection, path: list[str], analyzer: str) -> None:
+    def __init__(self, run: Run, collection: Collection, attribute: str, analyzer: str) -> None:
         self.document_count = self.token_count = 0
         self._having: Counter[str] = Counter()
-        read = attributes.reader(path[:1])
+        read = PathReader([attribute])
         for page in scan_pages(run, collection):
             for (value,) in map(read.row, [stored for _, stored in page]):
-                for name in path[1:]:
-                    value = value.get(name) if value.__class__ is dict else None
                 found = [word for text in strings_in(value) for word in index_terms(text, analyzer)]
                 if found:
                     self.document_count += 1

@@ -37,8 +37,10 @@ by a test.
     path_conditions      what filters on paths demand of single edges and vertices
     prefiltering         gives them to searches with the option `prefilter`; not a rule, since it changes results
     traversal_pushdown   gives searches those conditions, and traversals index ranges for them and for their order
+    searches             what the next two share
     vector_search        nearest-neighbor search
     fulltext_search      inverted index search
+    search_predicates    the filters that either search can test on column files
     hash_join            hash joins, build-side filters and semi-join filters
     join_ordering        puts the largest collection on the probe side
     sort_reduction       constant sort keys and top-k sorts
@@ -84,9 +86,10 @@ from themis_server.query.optimizer.sort_reduction import remove_constant_sort_ke
 from themis_server.query.optimizer.subquery_caching import cache_subqueries
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES
 from themis_server.query.optimizer.vector_search import select_vector_search
-from themis_server.query.planner.steps import Block, GraphSearch, Modify, Step
-from themis_server.query.tree import Expansion, Match, Node
-from themis_server.query.walk import map_children
+from themis_server.query.planner.steps import Block, GraphSearch, Modify, Scan, Step
+from themis_server.query.store import Collection
+from themis_server.query.tree import Call, Expansion, Match, Node
+from themis_server.query.walk import map_children, nodes
 
 Steps = tuple[Step, ...]
 Chooser = Callable[[Steps, Callable[[Steps], Steps], Callable[[Block], Block]], Steps]
@@ -170,6 +173,23 @@ def enabled_rules(switches: Iterable[str]) -> frozenset[str]:
         chosen = RULE_NAMES if name == "all" else RULE_NAMES & {name}
         enabled = enabled - chosen if switch.startswith("-") else enabled | chosen
     return frozenset(enabled)
+
+
+def searchable_collections(plan: Block) -> list[Collection]:
+    """Return the collections that a plan scans, although its loops could search them."""
+    if not any(isinstance(node, Call) for node in nodes(plan)):
+        return []
+    found = [
+        step.collection
+        for block in nodes(plan)
+        if isinstance(block, Block)
+        for step in select_fulltext_search(select_vector_search(block.steps, False), False)
+        if isinstance(step, Scan)
+        and (step.knn or step.fulltext)
+        and step.collection.id
+        and not (step.key or step.index_range)
+    ]
+    return list(dict.fromkeys(found))
 
 
 def _repeats_subqueries(step: Step) -> bool:

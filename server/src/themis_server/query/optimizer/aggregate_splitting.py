@@ -7,12 +7,14 @@ from itertools import takewhile
 from msgspec.structs import replace
 
 from themis_server.query.optimizer.constraints import scan_conditions
+from themis_server.query.optimizer.fulltext_search import decided_filters
 from themis_server.query.optimizer.index_counts import exact_range
 from themis_server.query.optimizer.index_orderings import ordered_ranges, path_keys
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.predicates import call, substituted
 from themis_server.query.optimizer.required_order import Requirement, requirement_of
 from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.searches import SearchSite
 from themis_server.query.planner.analysis import is_pure, only_reads
 from themis_server.query.planner.steps import (
     AggregateCall,
@@ -27,7 +29,7 @@ from themis_server.query.planner.steps import (
     Subplan,
 )
 from themis_server.query.planner.variables import VariableAllocator
-from themis_server.query.tree import Node
+from themis_server.query.tree import Call, Node
 from themis_server.query.walk import nodes
 
 
@@ -49,12 +51,23 @@ def counting(steps: Steps, variables: VariableAllocator) -> Node | None:
     steps = (scan, *push_down_predicates(steps[1:], True))
     source = _filtered_scan(steps)
     rest, conditions = steps[len(source) :], scan_conditions(source, 0)
-    if not source or not all(isinstance(step, Compute | Sort) for step in rest) or not _is_countable(scan, source):
+    if not source or not all(isinstance(step, Compute | Sort) for step in rest):
         return None
-    for required in [Requirement(step.keys, 1) for step in rest if isinstance(step, Sort)]:
-        if path_keys(scan, conditions, required) and not any(ordered_ranges(scan, conditions, required)):
+    if not _is_counted_search(scan, source, rest):
+        if not _is_countable(scan, source):
             return None
+        for required in [Requirement(step.keys, 1) for step in rest if isinstance(step, Sort)]:
+            if path_keys(scan, conditions, required) and not any(ordered_ranges(scan, conditions, required)):
+                return None
     return _subquery(scan, source, AggregateCall(variable=scan.variable, aggregate="COUNT", value=None), variables)
+
+
+def _is_counted_search(scan: Scan, source: Steps, rest: Steps) -> bool:
+    """Whether the postings of a full-text search give its number of rows, and its first rows."""
+    site = SearchSite(scan, (*source[1:], *rest))
+    first = site.sort and site.definition(site.sort.keys[0].value)
+    is_ranked = isinstance(first, Call) and first.name in ("BM25", "TFIDF")
+    return (site.sort is None or is_ranked) and bool(decided_filters(site))
 
 
 def split_aggregates(steps: Steps, variables: VariableAllocator) -> Steps:

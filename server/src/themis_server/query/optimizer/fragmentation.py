@@ -6,6 +6,7 @@ derives the same plan from the query text, so only the statement is sent to it.
 
 from __future__ import annotations
 
+from itertools import dropwhile
 from typing import Literal as OneOf
 
 import msgspec
@@ -96,6 +97,9 @@ def is_ranked(block: Block, *, can_stream: bool) -> bool:
     first = block.steps[0]
     if not isinstance(first, Scan):
         return False
+    if first.knn is not None and first.knn.limit is not None:  # a fragment that ends before the sort could not stop
+        rest = dropwhile(lambda step: isinstance(step, Filter | Compute) and _is_local(step), block.steps[1:])
+        return not (isinstance(consumer := next(rest), Sort) and _is_local(consumer))
     return (can_stream and first.order is not None) or (
         first.fulltext is not None and first.fulltext.formula is not None
     )

@@ -256,11 +256,6 @@ def without_unselective_range(scan: Scan) -> Scan:
     return replace(scan, index_range=None) if is_unselective(scan.index_range) else scan
 
 
-def admits_search(scan: Scan) -> bool:
-    """Whether a full-text or vector search can be the fallback of a scan's access path."""
-    return scan.key is None and not isinstance(scan.index_range, GeoRange)
-
-
 def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool:
     """Whether a range has one entry for each match of the conditions, and no others."""
     fields, prefix = _fields(within.index), len(within.equal)

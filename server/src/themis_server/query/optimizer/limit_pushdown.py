@@ -48,7 +48,7 @@ _SUBQUERIES_MAX: Final = 100
 _ANY_ROW: Final = Result(value=Literal(value=True))
 
 
-def push_down_limits(plan: Block, parameters: Parameters) -> Block:
+def push_down_limits(plan: Block, parameters: Parameters, *, is_fragment: bool = False) -> Block:
     """Limit pushdown: give a subquery the LIMIT or aggregate that its uses imply, such as FIRST or `LENGTH() > 0`.
 
     A page and its total, or MIN and MAX together, become separate subqueries if each can then use an index. A LIMIT
@@ -73,9 +73,9 @@ def push_down_limits(plan: Block, parameters: Parameters) -> Block:
     Does not apply to subqueries that write or are random, or to positions that depend on the data.
     """  # noqa: E501
     variables = VariableAllocator(plan)
-    return _Rewriter(LimitEvaluator(plan, parameters), variables).block(
-        replace(plan, steps=split_full_count(plan.steps, variables))
-    )
+    # A coordinator that asks for a fragment has not split off the count, be it because it runs an older release.
+    steps = plan.steps if is_fragment else split_full_count(plan.steps, variables)
+    return _Rewriter(LimitEvaluator(plan, parameters), variables).block(replace(plan, steps=steps))
 
 
 class _Rewriter:

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from itertools import takewhile
+from collections.abc import Iterator
 from typing import Final
 from typing import Literal as OneOf
 
-import msgspec
+from msgspec.structs import replace
 
-from themis_server.query.optimizer.index_ranges import admits_search, without_unselective_range
-from themis_server.query.optimizer.scans import Steps, is_known_before, rewrite_single_scan
-from themis_server.query.planner.effects import has_effect
+from themis_server.query.optimizer.searches import SearchSite, add_searches
+from themis_server.query.planner.document_paths import stored_path_name
 from themis_server.query.planner.null_distances import unguarded
-from themis_server.query.planner.steps import Compute, Filter, KnnSearch, Scan, Sort, Step
-from themis_server.query.tree import Attribute, Call, Literal, Node
+from themis_server.query.planner.steps import KnnSearch, Scan, Step
+from themis_server.query.tree import Binary, Call, Literal, Node
+from themis_server.query.walk import map_children
 
 _METRICS: Final[dict[str, tuple[OneOf["cosine", "product", "distance"], bool]]] = {
     "COSINE_SIMILARITY": ("cosine", True),
@@ -26,10 +26,11 @@ _METRICS: Final[dict[str, tuple[OneOf["cosine", "product", "distance"], bool]]] 
 _APPROXIMATE: Final = "APPROX_"
 
 
-def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
+def select_vector_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step, ...]:
     """Nearest-neighbor search: for a top-k sort by similarity, read documents nearest first and stop early.
 
-    The similarity may also be assigned by a LET.
+    The similarity may also be assigned by a LET, and further sort keys may follow. The search also stops at a bound
+    that a filter puts on the similarity, and then needs no LIMIT.
 
     Query:
         FOR u IN users SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC LIMIT 3 RETURN u
@@ -46,48 +47,48 @@ def select_vector_search(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step
           LIMIT 3                                   about 3 rows
           RETURN u                                  about 3 rows
 
-    Does not apply inside a loop, if the scan is a key lookup, to several sort keys or farthest-first order, to
-    nested attributes, or if the query vector is computed after the scan.
+    Does not apply to farthest-first order, if the query vector depends on the document, or if another collection is
+    joined before the sort.
     """
-    return steps if is_nested else rewrite_single_scan(steps, _with_search)
+    return add_searches(steps, repeats, _with_search)
 
 
-def _with_search(scan: Scan, following: Steps) -> Scan:
-    if not admits_search(scan):
-        return scan
-    computed: dict[int, Node] = {}
-    for step in takewhile(lambda step: not has_effect(step), following):
-        match step:
-            case Compute(variable, value):
-                computed[variable.id] = value
-            case Filter():
-                pass
-            case Sort(keys=(key,), limit=limit) if limit is not None:
-                # The search returns nulls last; an ascending key does so only if it is guarded.
-                sorted_by = key.value if key.descending else unguarded(key.value)
-                if sorted_by is None:
-                    return scan
-                compared = computed.get(getattr(sorted_by, "id", 0), sorted_by)
-                knn = _knn_search(compared, scan, following, limit, descending=key.descending)
-                return scan if knn is None else msgspec.structs.replace(without_unselective_range(scan), knn=knn)
-            case _:
-                return scan
-    return scan
-
-
-def _knn_search(compared: Node, scan: Scan, following: Steps, limit: int, *, descending: bool) -> KnnSearch | None:
-    if not isinstance(compared, Call) or compared.name not in _METRICS:
+def _with_search(site: SearchSite) -> Scan | None:
+    # A join may be far cheaper if it starts from the other collection.
+    if site.sort is None or any(isinstance(step, Scan) for step in site.body):
         return None
-    metric, is_greatest = _METRICS[compared.name]
-    one, other, *rest = compared.arguments
-    options = None
-    if compared.name.startswith(_APPROXIMATE):
-        options = rest[0] if rest else Literal(None)
-        if not is_known_before((scan, *following), options):
-            return None
-    for vector, target in ((one, other), (other, one)):
-        match vector:
-            case Attribute(of, name) if of == scan.variable and descending == is_greatest:
-                if is_known_before((scan, *following), target):
-                    return KnnSearch(attribute=name, target=target, metric=metric, limit=limit, options=options)
+    key = site.sort.keys[0]
+    # The search returns nulls last; an ascending key does so only if it is guarded.
+    sorted_by = key.value if key.descending else unguarded(key.value)
+    measure = None if sorted_by is None else site.definition(sorted_by)
+    if not isinstance(measure, Call) or measure.name not in _METRICS:
+        return None
+    metric, is_greatest = _METRICS[measure.name]
+    one, other, *rest = measure.arguments
+    options = (rest[0] if rest else Literal(None)) if measure.name.startswith(_APPROXIMATE) else None
+    if key.descending != is_greatest or not site.is_known(*rest):
+        return None
+    bound = next(_bounds(site, measure, is_greatest=is_greatest), None)
+    if site.sort.limit is None and bound is None:
+        return None
+    for vector, target in ((one, site.definition(other)), (other, site.definition(one))):
+        if (name := stored_path_name(vector, site.scan.variable)) is not None and site.is_known(target):
+            return replace(site.scan, knn=KnnSearch(name, target, metric, site.sort.limit, options, bound))
     return None
+
+
+def _bounds(site: SearchSite, measure: Call, *, is_greatest: bool) -> Iterator[Node]:
+    """Yield the values beyond which the filters reject a measure."""
+    for condition in site.conditions:
+        if isinstance(condition, Binary) and condition.operator in ("<", "<=", ">", ">="):
+            is_left = condition.operator.startswith(">") == is_greatest
+            own, bound = (condition.left, condition.right) if is_left else (condition.right, condition.left)
+            compared = own if is_greatest else unguarded(own)
+            is_same = compared is not None and _unplaced(site.definition(compared)) == _unplaced(measure)
+            if is_same and site.is_known(bound := site.definition(bound)):
+                yield bound
+
+
+def _unplaced(node: Node) -> Node:
+    """Return an expression without its positions in the text."""
+    return replace(map_children(node, _unplaced), at=0)

@@ -21,6 +21,7 @@ constants         the values that planning needs, such as a LIMIT
 write_analysis    what a plan writes, and how it can be retried
 revisions         whether it computes with an uncommitted _rev
 revision_taint    where a value may hold one
+document_paths    the expressions that select a part of a document
 vector_searches   the approximate vector searches in a plan
 inline_checks     what makes a plan safe for the event loop
 """

@@ -50,7 +50,7 @@ from themis_server.query.walk import children, nodes
 CLOCK: Final = "DATE_NOW"
 """The function that is stable: every node gives it the same value throughout a statement."""
 _COMPARISONS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN"})
-_READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT"})
+_READERS: Final = frozenset({"DOCUMENT", "COLLECTION_COUNT", "BM25", "TFIDF"})
 _INFALLIBLE_OPERATORS: Final = _COMPARISONS | {"&&", "||", "LIKE", "NOT LIKE"}
 _INFALLIBLE_FUNCTIONS: Final = frozenset(
     {"IS_NULL", "IS_BOOL", "IS_NUMBER", "IS_STRING", "IS_ARRAY", "IS_OBJECT", "TO_BOOL", "TO_NUMBER", "TO_STRING"}

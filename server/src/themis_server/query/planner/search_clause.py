@@ -4,28 +4,33 @@
     a.body IN TOKENS(@text, "text_en")     TOKENS(@text, "text_en") ANY IN WORDS(a.body, analyzer)
     STARTS_WITH(a.body, "fo")              WORDS(a.body, analyzer)[? FILTER STARTS_WITH(CURRENT, "fo")]
 
-The query terms are recorded for the scorers, BM25 and TFIDF.
+Analyzers apply to strings only: a number, a Boolean or null is compared as it is. The query terms are recorded
+for the scorers, BM25 and TFIDF.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
+from typing import Literal as OneOf
 
 import msgspec
 
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.query.errors import Number, QueryError, UnsupportedError
 from themis_server.query.functions.fulltext import check_analyzer
+from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.constants import ConstantFolder
+from themis_server.query.planner.document_paths import path_of
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
     Array,
-    Attribute,
     Binary,
+    Bind,
     Call,
     Current,
+    Expansion,
     Index,
     Literal,
     Match,
@@ -33,11 +38,13 @@ from themis_server.query.tree import (
     Quantified,
     Unary,
 )
+from themis_server.query.walk import map_children
 
 _SCORERS: Final = ("BM25", "TFIDF")
 _MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 _TERM_PREDICATES: Final = ("STARTS_WITH", "LIKE", "IN_RANGE")
 """Predicates that apply to each term of a string."""
+_COMPARISONS: Final = frozenset({*_MIRRORED, "IN", "NOT IN", "LIKE", "NOT LIKE"})
 _UNSUPPORTED: Final = ("NGRAM_MATCH", "MINHASH_MATCH", "OFFSET_INFO")
 _TYPES: Final = {"string": "IS_STRING", "numeric": "IS_NUMBER", "bool": "IS_BOOL", "nested": "IS_ARRAY"}
 
@@ -56,8 +63,11 @@ class _Context(NamedTuple):
 class SearchTranslator:
     """Translates the SEARCH clauses of a query and its calls to scorers."""
 
-    def __init__(self, resolve: Callable[[Node], Node], constant: ConstantFolder) -> None:
+    def __init__(
+        self, resolve: Callable[[Node], Node], constant: ConstantFolder, warn: Callable[[Number, str], object]
+    ) -> None:
         """`resolve` resolves the names in an expression."""
+        self._warn = warn
         self._resolve = resolve
         self._constant = constant
         self._query_terms: dict[int, list[Node]] = {}
@@ -102,7 +112,7 @@ class SearchTranslator:
             case Binary() | Quantified():
                 return self._comparison(node, context)
             case Call("LEVENSHTEIN_MATCH", (text, term, distance)):
-                terms, query_terms = self._terms(self._resolve(text), context), self._resolve(term)
+                terms, query_terms = self._terms(self._operand(text, context), context), self._resolve(term)
                 between = Call(name="LEVENSHTEIN_DISTANCE", arguments=(Current(), query_terms), at=node.at)
                 near = Binary(operator="<=", left=between, right=self._resolve(distance), at=node.at)
                 return Match(of=terms, where=near, at=node.at)
@@ -113,55 +123,94 @@ class SearchTranslator:
         return self._resolve(node)
 
     def _comparison(self, node: Binary | Quantified, context: _Context) -> Node:
-        left, right = self._resolve(node.left), self._resolve(node.right)
+        left, right = self._operand(node.left, context), self._operand(node.right, context)
         operator = node.operator
         if isinstance(node, Quantified):
-            if operator in ("==", "IN") and _is_attribute(right, context.variable):
-                self._record_terms(right, left, context._replace(counts=context.counts and node.quantifier != "NONE"))
-                terms = self._terms(right, context)
+            if operator in ("==", "IN") and _is_searchable(right, context.variable, None):
+                counts = context.counts and node.quantifier != "NONE"
+                terms = self._sought(right, left, context._replace(counts=counts))
                 count = None if node.count is None else self._resolve(node.count)
                 return msgspec.structs.replace(node, operator="IN", left=left, right=terms, count=count)
-            return self._resolve(node)
-        if _is_attribute(right, context.variable) and operator in _MIRRORED:
+            return self._unanalyzed(node, (left, right), context)
+        if _is_searchable(right, context.variable, left) and operator in _MIRRORED:
             left, right, operator = right, left, _MIRRORED[operator]  # type: ignore[assignment]
-        if not _is_attribute(left, context.variable):
+        if operator not in _COMPARISONS:
             return self._resolve(node)
-        terms = self._terms(left, context)
+        if not _is_searchable(left, context.variable, right if operator in _MIRRORED else None):
+            return self._unanalyzed(node, (left, right), context)
         if operator in ("==", "!="):
-            self._record_terms(left, right, context._replace(counts=context.counts and operator == "=="))
+            terms = self._sought(left, right, context._replace(counts=context.counts and operator == "=="))
             return Binary(operator="IN" if operator == "==" else "NOT IN", left=right, right=terms, at=node.at)
         if operator in ("IN", "NOT IN"):
-            self._record_terms(left, right, context._replace(counts=context.counts and operator == "IN"))
+            terms = self._sought(left, right, context._replace(counts=context.counts and operator == "IN"))
             return Quantified(
                 quantifier="ANY" if operator == "IN" else "NONE", count=None, operator="IN", left=right, right=terms,
                 at=node.at,
             )  # fmt: skip
-        if operator in ("<", "<=", ">", ">=", "LIKE", "NOT LIKE"):
-            passes = Binary(operator=operator.removeprefix("NOT "), left=Current(), right=right, at=node.at)  # type: ignore[arg-type]
-            quantifier = "NONE" if operator == "NOT LIKE" else "ANY"
-            return Match(of=terms, quantifier=quantifier, where=passes, at=node.at)  # type: ignore[arg-type]
-        return self._resolve(node)
+        terms = self._terms(left, context, None if "LIKE" in operator else right)
+        passes = Binary(operator=operator.removeprefix("NOT "), left=Current(), right=right, at=node.at)  # type: ignore[arg-type]
+        return Match(of=terms, quantifier="NONE" if operator == "NOT LIKE" else "ANY", where=passes, at=node.at)
 
     def _call(self, node: Call, context: _Context) -> Node:
-        if not node.arguments:
+        if not node.arguments or node.name not in ("PHRASE", "EXISTS", *_TERM_PREDICATES):
             return self._resolve(node)
-        text = self._resolve(node.arguments[0])
-        if not _is_attribute(text, context.variable):
-            return self._resolve(node)
+        text = self._operand(node.arguments[0], context)
         rest = tuple(map(self._resolve, node.arguments[1:]))
-        match node.name:
-            case "PHRASE":
-                named = self._analyzer_of_phrase(node, rest, context)
-                parts, name = (rest, context.analyzer) if named is None else (rest[:-1], named)
-                analyzer = Literal(value=name, at=node.at)
-                terms = Call(name="WORDS", arguments=(Array(items=parts), analyzer, Literal(value=False)), at=node.at)
-                self._record_terms(text, terms, context._replace(analyzer=name))
-                return Call(name=node.name, arguments=(text, *parts, analyzer), at=node.at)
-            case "EXISTS":
+        if path_of(text, context.variable) is None:
+            is_analyzed = node.name == "PHRASE" and len(rest) > 1 and getattr(rest[-1], "value", None) in ANALYZERS
+            return self._resolve(node) if is_analyzed else self._unanalyzed(node, (text, *rest[:1]), context)
+        if node.name == "PHRASE":
+            named = self._analyzer_of_phrase(node, rest, context)
+            parts, name = (rest, context.analyzer) if named is None else (rest[:-1], named)
+            analyzer = Literal(value=name, at=node.at)
+            terms = Call(name="WORDS", arguments=(Array(items=parts), analyzer, Literal(value=False)), at=node.at)
+            self._record_terms(text, terms, context._replace(analyzer=name))
+            return Call(name=node.name, arguments=(text, *parts, analyzer), at=node.at)
+        if node.name == "EXISTS":
+            if not isinstance(text, Expansion):
                 return self._exists(node, text, rest)
-            case name if name in _TERM_PREDICATES:
-                passes = Call(name=name, arguments=(Current(), *rest), at=node.at)
-                return Match(of=self._terms(text, context), where=self._check_call(passes), at=node.at)
+            values = self._terms(text, context._replace(analyzer=IDENTITY))
+            return Match(of=values, where=self._exists(node, Current(), rest), at=node.at)
+        passes = self._check_call(Call(name=node.name, arguments=(Current(), *rest), at=node.at))
+        bound = rest[0] if node.name == "IN_RANGE" else None
+        return Match(of=self._terms(text, context, bound), where=passes, at=node.at)
+
+    def _operand(self, node: Node, context: _Context) -> Node:
+        """Resolve an operand. If it is a path with bind parameters for names or positions, embed those."""
+
+        def with_keys(one: Node, value_of: Callable[[Parameter], Any]) -> Node:
+            match one := map_children(one, lambda child: with_keys(child, value_of)):
+                case Index(_, Parameter(_, "str" | "int") as key):
+                    return msgspec.structs.replace(one, key=Literal(value=value_of(key), at=key.at))
+                case Index(_, Unary("-", Literal(int() as position))):
+                    return msgspec.structs.replace(one, key=Literal(value=-position))
+            return one
+
+        resolved = self._resolve(node)
+        if path_of(with_keys(resolved, lambda _: 0), context.variable) is None:
+            return resolved
+        return with_keys(resolved, lambda key: self._constant(Bind(name=key.name, at=key.at)))
+
+    def _unanalyzed(self, node: Node, operands: tuple[Node, ...], context: _Context) -> Node:
+        """Resolve a condition as in a FILTER, and warn if it seems to be meant for the terms of a text."""
+        own = [one for one in operands if context.variable.id in used_variables(one)]
+        others = [one for one in operands if context.variable.id not in used_variables(one)]
+        is_array = (
+            isinstance(node, Binary)
+            and node.operator in ("==", "LIKE")
+            and any(isinstance(one, Expansion) for one in own)
+        )
+        if (
+            own
+            and any(_kind(one) != "scalar" for one in others)
+            and (context.analyzer != IDENTITY or (is_array and not any(map(_is_array, others))))
+        ):
+            self._warn(
+                Number.BAD_PARAMETER,
+                f"SEARCH cannot apply the analyzer {context.analyzer} to an operand, and compares its whole value; "
+                f"search a path such as {context.variable.name}.comments[*].text with ==, IN or PHRASE, "
+                "or move the condition to a FILTER",
+            )
         return self._resolve(node)
 
     def _analyzer_of_phrase(self, call: Call, parts: tuple[Node, ...], context: _Context) -> str | None:
@@ -188,39 +237,57 @@ class SearchTranslator:
             raise QueryError(Number.BAD_PARAMETER, f"EXISTS: the type must be one of {', '.join(_TYPES)}", node.at)
         return Call(name=_TYPES[str(kind)], arguments=(text,), at=node.at)
 
-    def _terms(self, text: Node, context: _Context) -> Call:
-        return Call(name="WORDS", arguments=(text, Literal(value=context.analyzer)), at=text.at)
+    def _terms(self, text: Node, context: _Context, compared: Node | None = None) -> Call:
+        """Return the terms of an operand, as far as they can equal a value that it is `compared` with."""
+        kind = "string" if compared is None or context.analyzer == IDENTITY else _kind(compared)
+        analyzer = Literal(value=IDENTITY if kind == "scalar" else context.analyzer)
+        with_scalars = (Literal(value=True), Literal(value=True)) if kind is None else ()
+        return Call(name="WORDS", arguments=(text, analyzer, *with_scalars), at=text.at)
+
+    def _sought(self, text: Node, query_terms: Node, context: _Context) -> Call:
+        """Record the terms that are sought in an operand, and return those that it has."""
+        self._record_terms(text, query_terms, context)
+        return self._terms(text, context, query_terms)
 
     def _record_terms(self, text: Node, query_terms: Node, context: _Context) -> None:
-        if not context.counts:
+        path = path_of(text, context.variable)
+        assert path is not None
+        # The whole value at an array position is compared, and not scored.
+        if not context.counts or (context.analyzer == IDENTITY and any(isinstance(step, int) for step in path)):
             return
-        path = Array(items=tuple([Literal(value=name) for name in _path(text)]))
-        known: tuple[Node, ...] = (Literal(value=context.collection.name), path, Literal(value=context.analyzer))
+        steps = Array(items=tuple([Literal(value=step) for step in path]))
+        known: tuple[Node, ...] = (Literal(value=context.collection.name), steps, Literal(value=context.analyzer))
         self._query_terms[context.variable.id].append(
             Array(items=(*known, self._terms(text, context), query_terms, context.boost))
         )
 
 
-def _is_attribute(node: Node, variable: Variable) -> bool:
-    """Whether an expression is an attribute path of the given variable."""
-    while isinstance(node, Attribute) or (isinstance(node, Index) and _is_string(node.key)):
-        node = node.of
-        if isinstance(node, Variable):
-            return node.id == variable.id
-    return False
+def _is_searchable(node: Node, variable: Variable, compared: Node | None) -> bool:
+    """Whether an operand is a path of a variable. A part of an array may also be `compared` with a whole array."""
+    path = path_of(node, variable)
+    if path is None:
+        return False
+    return compared is None or not _is_array(compared) or all(isinstance(step, str) for step in path)
+
+
+def _is_array(node: Node) -> bool:
+    return isinstance(node, Array) or (isinstance(node, Parameter) and node.kind == "list")
+
+
+def _kind(node: Node) -> OneOf["string", "scalar"] | None:
+    """Return what a value or all its elements are: strings, or else numbers, Booleans and null; None if unknown."""
+    match node:
+        case Literal(str()) | Parameter(_, "str") | Call("TOKENS"):
+            return "string"
+        case Literal() | Unary() | Parameter(_, "int" | "float" | "ExactFloat" | "bool" | "NoneType") | Binary(".."):
+            return "scalar"
+        case Array(items) if len(kinds := set(map(_kind, items))) == 1:
+            return kinds.pop()
+    return None
 
 
 def _is_string(node: Node) -> bool:
     return isinstance(node, Literal) and isinstance(node.value, str)
-
-
-def _path(node: Node) -> list[str]:
-    """Return the attribute path of an expression."""
-    names: list[str] = []
-    while isinstance(node, Attribute | Index):
-        names.append(node.name if isinstance(node, Attribute) else str(getattr(node.key, "value", "")))
-        node = node.of
-    return names[::-1]
 
 
 def _is_number(node: Node) -> bool:

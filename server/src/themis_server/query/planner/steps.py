@@ -246,15 +246,15 @@ class GeoRange(Node, frozen=True):
 
 
 class KnnSearch(Node, frozen=True):
-    """A nearest-neighbor access method: documents are read in order of similarity to `target`."""
+    """A nearest-neighbor access method: documents are read nearest to `target` first, for `limit` rows."""
 
     attribute: str
     target: Node
     metric: OneOf["cosine", "product", "distance"]
-    limit: int
-    """The number of rows needed."""
+    limit: int | None
     options: Node | None = None
     """The options of an approximate search; None for an exact one."""
+    bound: Node | None = None  # the least similarity, or the greatest distance, that passes the filters
 
 
 class SemiJoin(Node, frozen=True):

@@ -6,7 +6,6 @@ of the whole collection, which are gathered first.
 
 from __future__ import annotations
 
-import sys
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
@@ -17,20 +16,23 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.fulltext.analyzers import index_terms, strings_in
-from themis_server.indexes.vector.ranking import Measure
+from themis_server.indexes.paths import PathReader, is_plain
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.store import (
     AllOf,
     AnyOf,
     Collection,
+    ColumnBatch,
+    SearchFilter,
     Store,
     TermMatch,
     TermWeight,
     TextQuery,
     VectorQuery,
 )
+from themis_server.query.values.nearness import WORST, nearness_of
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage import attributes, exact_json
+from themis_server.storage import exact_json
 from themis_server.storage.pages import Pair, bytes_of, page_capacity, paged
 from themis_server.storage.placement import slot_of
 
@@ -41,7 +43,8 @@ _GROWTH: Final = 8
 _DOCUMENT_BYTES_MAX: Final = 256 << 10
 """A node sends only the uuids of further hits."""
 _FETCHED_MAX: Final = 1000
-_WORST: Final = -sys.float_info.max
+_UUIDS_MAX: Final = 20_000
+"""More keys would make a task too large."""
 _TOLERANCE: Final = 1e-9
 
 
@@ -55,6 +58,9 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
     weights: Sequence[TermWeight] = ()
     vector: tuple[str, Sequence[float], str, float] | None = None
     wanted: int | None = None
+    uuids: Sequence[bytes] | None = None
+    counts_hits: bool = False
+    """Whether only the number of the hits of `text` is needed."""
 
 
 class _Hit(NamedTuple):
@@ -103,16 +109,21 @@ class ClusterStatistics:
 class ClusterSearch:
     """The search methods of a `Store`, on the coordinator."""
 
-    def __init__(self, store: ProbingStore) -> None:
+    def __init__(self, store: ProbingStore, *, has_old_nodes: bool = False) -> None:
+        """`has_old_nodes`: whether some may run release 0.6, which neither follows paths nor counts hits."""
         self._store = store
+        self._has_old_nodes = has_old_nodes
         self._statistics: dict[tuple[int, str, str], ClusterStatistics] = {}
 
     def _run(self, task: _Task) -> list[_Row]:
         return [row for batch in self._store.gather_task(exact_json.encode(task)) for row in _decode_rows(batch.rows)]
 
+    def _can_search(self, collection: Collection, names: Iterable[str]) -> bool:
+        return slot_of(collection.id) is None and (not self._has_old_nodes or all(map(is_plain, names)))
+
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> ClusterStatistics | None:
         """Return the statistics of an attribute, which the caller must `load`."""
-        if slot_of(collection.id) is not None:
+        if not self._can_search(collection, [attribute]):
             return None
         counts_of = partial(self._counts, collection, attribute, analyzer)
         return self._statistics.setdefault((collection.id, attribute, analyzer), ClusterStatistics(counts_of))
@@ -122,9 +133,16 @@ class ClusterSearch:
         return list(map(sum, zip(*[row.counts for row in rows], strict=True)))
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
-        """Implement `Store.fulltext_search`."""
+        """Implement `Store.fulltext_search`. Predicates are code, and stay with the coordinator's filters."""
+        if not self._can_search(collection, _attributes(query)):
+            return None
         weighted = []
         for weight in weights:
             statistics = self.term_statistics(collection, weight.attribute, weight.analyzer)
@@ -135,15 +153,28 @@ class ClusterSearch:
                 frequency = statistics.document_frequency(weight.term)
                 weighted.append(weight._replace(totals=(statistics.document_count, statistics.token_count, frequency)))
         wanted = None if formula is None else _FIRST_HITS
-        return self._search(_Task(collection, text=_plain(query), formula=formula, weights=weighted, wanted=wanted))
+        return self._search(
+            _Task(collection, text=_plain(query), formula=formula, weights=weighted, wanted=wanted, uuids=where.uuids)
+        )
+
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Implement `Store.fulltext_columns` for counts. Facets are computed in fragments."""
+        if names or self._has_old_nodes or not self._can_search(collection, ()):
+            return None
+        rows = self._run(_Task(collection, text=_plain(query), counts_hits=True))
+        return iter([ColumnBatch(sum(row.counts), []) for row in rows]) if all(row.has_index for row in rows) else None
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.vector_search`."""
+        if not self._can_search(collection, [query.attribute]):
+            return None
         vector = query.attribute, query.target, query.metric, query.recall
-        return self._search(_Task(collection, vector=vector, wanted=max(query.limit, 1)))
+        return self._search(_Task(collection, vector=vector, wanted=max(query.limit, 1), uuids=query.uuids))
 
     def _search(self, task: _Task) -> Iterator[Iterable[Pair]] | None:
-        if slot_of(task.collection.id) is not None:
+        if len(task.uuids or ()) > _UUIDS_MAX:
             return None
         rows = self._run(task)
         return self._batches(task, rows) if all(row.has_index for row in rows) else None
@@ -153,7 +184,7 @@ class ClusterSearch:
         seen: set[bytes] = set()
         while all(row.has_index for row in rows):
             horizon = max([row.horizon for row in rows if row.horizon is not None], default=None)
-            least = _WORST if horizon is None else horizon - abs(horizon) * _TOLERANCE
+            least = WORST if horizon is None else horizon - abs(horizon) * _TOLERANCE
             hits = sorted([hit for row in rows for hit in row.hits if hit.score >= least and hit.uuid not in seen])
             yield self._documents(task.collection, hits)
             if horizon is None or task.wanted is None:
@@ -175,6 +206,12 @@ def _plain(query: TextQuery) -> Any:
     return query if isinstance(query, TermMatch) else [isinstance(query, AllOf), list(map(_plain, query.of))]
 
 
+def _attributes(query: TextQuery) -> list[str]:
+    return (
+        [query.attribute] if isinstance(query, TermMatch) else [name for one in query.of for name in _attributes(one)]
+    )
+
+
 def _text_query(plain: list[Any]) -> TextQuery:
     if isinstance(plain[0], str):
         return TermMatch(*plain)
@@ -187,19 +224,22 @@ def run_task(store: ProbingStore, params: Mapping[str, Any]) -> Iterator[Any]:
     if task.terms is not None:
         yield _Row(counts=_local_counts(store, task.collection, task.terms))
         return
+    if task.counts_hits:
+        counted = store.fulltext_columns(task.collection, _text_query(task.text), ())
+        yield _Row(has_index=False) if counted is None else _Row(counts=[batch.scanned for batch in counted])
+        return
     if task.vector is not None:
         attribute, target, metric, recall = task.vector
-        batches = store.vector_search(task.collection, VectorQuery(attribute, target, metric, task.wanted or 1, recall))
-        score = partial(
-            _nearness, attribute, Measure(metric, list(target)), len(target), -1 if metric == "distance" else 1
-        )
+        near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, uuids=task.uuids)
+        batches, score = store.vector_search(task.collection, near), nearness_of(attribute, target, metric)
     else:
-        batches = store.fulltext_search(task.collection, _text_query(task.text), task.formula, task.weights)
+        where = SearchFilter(uuids=task.uuids)
+        batches = store.fulltext_search(task.collection, _text_query(task.text), task.formula, task.weights, where)
         score = partial(_relevance, task.formula, task.weights)
     if batches is None:
         yield _Row(has_index=False)
         return
-    sent, room, horizon = 0, _DOCUMENT_BYTES_MAX, -_WORST
+    sent, room, horizon = 0, _DOCUMENT_BYTES_MAX, -WORST
     for batch in batches:
         for page in paged(batch):
             room -= bytes_of(page)
@@ -224,7 +264,7 @@ def _local_counts(store: Store, collection: Collection, wanted: TermMatch) -> li
 
 
 def _terms(stored: bytes, attribute: str, analyzer: str) -> list[str]:
-    (value,) = attributes.reader([attribute]).row(stored)
+    (value,) = PathReader([attribute]).row(stored)
     return [term for text in strings_in(value) for term in index_terms(text, analyzer)]
 
 
@@ -237,9 +277,3 @@ def _relevance(formula: RelevanceFormula | None, weights: Sequence[TermWeight], 
             weight = boost * formula.weight(documents, frequency)
             score += float(formula.score(weight, occurrences, len(terms), tokens / documents))
     return score
-
-
-def _nearness(attribute: str, measure: Measure, dimensions: int, sign: int, stored: bytes) -> float:
-    (vector,) = attributes.reader([attribute]).row(stored)
-    found = measure.of(vector) if vector.__class__ is list and len(vector) == dimensions else None
-    return sign * found if found is not None and abs(found) < -_WORST else _WORST

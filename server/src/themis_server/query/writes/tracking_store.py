@@ -17,11 +17,14 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.execution.search_warnings import UNCOMMITTED, warn_of_scan
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
+    ColumnBatch,
     Columns,
     Graph,
+    SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
@@ -59,6 +62,7 @@ def begin_evaluation(run: Run, store: WritingStore, reads: ReadSet | None, write
         run.placeholder_prefix = writes.checked_prefix
     run.clear_shared()
     run.store = tracking = TrackingStore(store, reads, writes)
+    tracking.on_search_scan = partial(warn_of_scan, run, UNCOMMITTED)
     run.on_key_reads = None if reads is None or writes is None else tracking.record_key_reads
     return tracking
 
@@ -67,8 +71,11 @@ class TrackingStore:
     """A `query.store.Store`. It forwards no method that it does not define, so no read escapes it."""
 
     fragment_count = 1
+    _scanned: frozenset[int] = frozenset()
     _watched: list[tuple[int, IndexRanges, bool]] | None = None
     """The collection and the ranges of each index read, and whether it was served."""
+    on_search_scan: Callable[[Collection, int], None] | None = None
+    """Is told once of a collection and its size, if a ranking scans it because of uncommitted writes."""
 
     def __init__(self, store: WritingStore, reads: ReadSet | None, writes: WriteSet | None) -> None:
         self.namespace, self.has_all_data = store.namespace, store.has_all_data
@@ -400,10 +407,21 @@ class TrackingStore:
             reads.escalate(collection)
         return reads is None
 
+    def _can_rank(self, collection: Collection) -> bool:
+        if not self._overlays(collection, ()):
+            return True
+        if self.on_search_scan is not None and collection.id > 0 and collection.id not in self._scanned:
+            self._scanned |= {collection.id}
+            self.on_search_scan(collection, self.base.count(collection))
+        return False
+
     def _search(
-        self, collection: Collection, read: Callable[[], _Batches | None], *, is_ranked: bool
+        self, collection: Collection, read: Callable[[], _Batches | None], where: SearchFilter, *, is_ranked: bool
     ) -> _Batches | None:
-        if (is_ranked and self._overlays(collection, ())) or self._only(collection) is not None:
+        # Lookups of given keys are validated one by one, and so conflict with fewer writes.
+        if where.uuids is not None or self._only(collection) is not None:
+            return None
+        if is_ranked and not self._can_rank(collection):
             return None
         if not self._is_searchable(collection) or (batches := read()) is None:
             return None
@@ -413,18 +431,32 @@ class TrackingStore:
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> _Batches | None:
         """Read entities in order of vector similarity."""
-        return self._search(collection, partial(self.base.vector_search, collection, query), is_ranked=True)
+        return self._search(
+            collection, partial(self.base.vector_search, collection, query), query.where, is_ranked=True
+        )
 
     def fulltext_search(
-        self, collection: Collection, query: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TermWeight]
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TermWeight],
+        where: SearchFilter,
     ) -> _Batches | None:
         """Read the entities that match a full-text query."""
-        read = partial(self.base.fulltext_search, collection, query, formula, weights)
-        return self._search(collection, read, is_ranked=formula is not None)
+        read = partial(self.base.fulltext_search, collection, query, formula, weights, where)
+        return self._search(collection, read, where, is_ranked=formula is not None)
+
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Return attributes of the matches of a full-text query."""
+        is_possible = collection.id > 0 and self._is_untouched(collection)
+        return self.base.fulltext_columns(collection, query, names) if is_possible else None
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""
-        if self._overlays(collection, ()) or not self._is_searchable(collection):
+        if not (self._can_rank(collection) and self._is_searchable(collection)):
             return None
         return self.base.term_statistics(collection, attribute, analyzer)
 

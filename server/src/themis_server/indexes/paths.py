@@ -1,0 +1,91 @@
+"""Attribute paths in derived files: how one is named, and how its value is read from stored entities.
+
+A top-level attribute is named by itself. Any other path is named by the JSON array of its steps.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any, Final
+
+import msgspec
+
+from themis_server.storage import exact_json
+from themis_server.storage.attributes import text_reader
+
+PathStep = str | int | None
+"""An attribute name, a position in an array, or None for `[*]`."""
+AttributePath = tuple[PathStep, ...]
+"""Begins with an attribute name."""
+
+_NULL: Final = b"null"
+_steps: Final = msgspec.json.Decoder(AttributePath).decode
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_elements: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+
+
+def is_plain(name: str) -> bool:
+    """Whether a name is that of a top-level attribute, and not a JSON array."""
+    return not name.startswith("[")
+
+
+def path_name(path: Sequence[PathStep]) -> str:
+    """Return the name of a path."""
+    first = str(path[0])
+    return first if len(path) == 1 and is_plain(first) else msgspec.json.encode(path).decode()
+
+
+def path_label(name: str) -> str:
+    """Return a path as a query would spell it."""
+    first, *rest = _parse(name)
+    return str(first) + "".join(
+        [f".{step}" if isinstance(step, str) else f"[{'*' if step is None else step}]" for step in rest]
+    )
+
+
+def path_step(key: str | int) -> str | int:
+    """Return the step that `[key]` takes. There, "2" is a position too."""
+    return (
+        int(key)
+        if isinstance(key, str) and len(key) < 10 and key.removeprefix("-").isdecimal() and str(int(key)) == key
+        else key
+    )
+
+
+def _parse(name: str) -> AttributePath:
+    return (name,) if is_plain(name) else _steps(name)
+
+
+class PathReader:
+    """Reads the values that AQL gives some paths. It decodes only the objects and arrays on the way."""
+
+    def __init__(self, names: Sequence[str]) -> None:
+        paths = list(map(_parse, names))
+        attributes = list(dict.fromkeys([str(path[0]) for path in paths]))
+        self._paths = [(attributes.index(str(path[0])), path[1:]) for path in paths]
+        self._texts = text_reader(attributes).scan([]).columns
+
+    def columns(self, stored: Iterable[bytes]) -> Sequence[Sequence[bytes]]:
+        """Return for each path its raw JSON in each entity; `null` where it is missing."""
+        texts = self._texts(stored)
+        return [[_text_at(text, rest) for text in texts[at]] if rest else texts[at] for at, rest in self._paths]
+
+    def row(self, stored: bytes) -> list[Any]:
+        """Return the decoded value of each path in one entity."""
+        return [exact_json.decode(text) for (text,) in self.columns([stored])]
+
+
+def _text_at(text: bytes, steps: AttributePath) -> bytes:
+    for at, step in enumerate(steps):
+        kind = text.lstrip()[:1]
+        if step is None:
+            elements = _elements(text) if kind == b"[" else []
+            return b"[%b]" % b",".join([_text_at(bytes(element), steps[at + 1 :]) for element in elements])
+        if kind == b"{":
+            text = bytes(_members(text).get(str(step), _NULL))
+        elif kind == b"[" and isinstance(step, int):
+            elements = _elements(text)
+            text = bytes(elements[step]) if -len(elements) <= step < len(elements) else _NULL
+        else:
+            text = _NULL
+    return text

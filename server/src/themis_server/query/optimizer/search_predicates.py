@@ -1,0 +1,88 @@
+"""Finds the filters after a search that depend on one attribute path each, so that a column file can decide them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+from themis_server.indexes.paths import path_step
+from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.optimizer.fulltext_search import analyzes_text
+from themis_server.query.optimizer.searches import SearchSite
+from themis_server.query.planner.analysis import is_pure, needs_element
+from themis_server.query.planner.effects import may_fail, with_failing_warnings
+from themis_server.query.planner.steps import Parameter, Variable
+from themis_server.query.tree import Array, Attribute, Call, Index, Literal, Node
+from themis_server.query.walk import children, map_children, nodes
+
+_QUIET_FUNCTIONS: Final = frozenset({"WORDS", "TYPENAME"})
+"""They never warn, although `effects` assumes that they may."""
+
+Keys = tuple[Literal | Parameter, ...]
+
+
+class PathPredicate(NamedTuple):
+    """A condition on the value at a path, for which a variable stands."""
+
+    keys: Keys
+    condition: Node
+
+
+def path_predicates(site: SearchSite, value: Variable, vectors: str = "") -> Iterator[PathPredicate]:
+    """Yield the predicates that may be tested on any value. Those on the path spelled `vectors` are left out."""
+    document = site.scan.variable
+    for condition in site.conditions:
+        paths = list(_paths(condition, document))
+        columns = takewhile(lambda keys: len(set(keys)) == 1, zip(*paths, strict=False))
+        shared = tuple([keys[0] for keys in columns])
+        if not shared or not isinstance(first := shared[0], Literal) or first.value in SYSTEM_ATTRIBUTES:
+            continue
+        if vectors == ".".join([str(getattr(key, "value", "")) for key in shared]):
+            continue
+        test = _substituted(condition, document, shared, value)
+        if is_pure(test) and site.is_known(test) and not needs_element(test) and _is_quiet(test):
+            yield PathPredicate(shared, test)
+
+
+def _keys(node: Node, document: Variable) -> Keys | None:
+    key: Literal | Parameter
+    match node:
+        case Variable(number) if number == document.id:
+            return ()
+        case Attribute(of, name):
+            key = Literal(value=name)
+        case Index(of, Literal(str() | int() as given)) if not isinstance(given, bool) and of != document:
+            key = Literal(value=path_step(given))
+        case Index(of, Parameter(name, "str" | "int" as kind)):
+            key = Parameter(name, kind)
+        case _:
+            return None
+    first = _keys(of, document)
+    return None if first is None else (*first, key)
+
+
+def _paths(node: Node, document: Variable) -> Iterator[Keys]:
+    """Yield the longest paths through which an expression uses a document."""
+    if (keys := _keys(node, document)) is not None:
+        yield keys
+    else:
+        for child in children(node):
+            yield from _paths(child, document)
+
+
+def _substituted(node: Node, document: Variable, keys: Keys, value: Variable) -> Node:
+    if _keys(node, document) == keys:
+        return value
+    return map_children(node, lambda child: _substituted(child, document, keys, value))
+
+
+def _is_quiet(test: Node) -> bool:
+    """Whether it neither warns nor fails, also for the values that an earlier filter keeps from it."""
+
+    def plain(node: Node) -> Node:
+        found = map_children(node, plain)
+        return Array(found.arguments) if isinstance(found, Call) and found.name in _QUIET_FUNCTIONS else found
+
+    return not any(map(analyzes_text, nodes(test))) and not with_failing_warnings(True, partial(may_fail, plain(test)))
