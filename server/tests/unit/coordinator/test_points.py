@@ -9,6 +9,7 @@ import pytest
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.gateway.series import cursor
+from themis_server.query.errors import QueryError
 from themis_server.timeseries import reading
 from themis_server.worker.messages import ReadPoints, Request
 
@@ -48,6 +49,17 @@ async def test_a_loop_and_an_array_have_the_rows_of_all_pages(node: SeriesNode) 
     assert rows == expected
     assert len(requests) > 3
     assert (await run(node, "RETURN POINTS(cpu)"))[0] == [expected]
+
+
+async def test_whole_rows_have_the_names_of_later_pages(node: SeriesNode) -> None:
+    await node.write("cpu", {"host": "c"}, TIMES[-1:], host=[1], late=[2])
+    (expected,) = (await run(node, "RETURN POINTS(cpu)"))[0]
+    assert expected[40] == {"host_1": "c", "host": None, "late": None, "n": 0, "time": 0}
+
+    assert (await run(node, "FOR p IN POINTS(cpu) RETURN p"))[0] == expected
+    assert (await run(node, "RETURN (FOR p IN POINTS(cpu) SORT p.host_1, p.time LIMIT 99 RETURN p)"))[0] == [expected]
+    with pytest.raises(QueryError, match="later points rename the tag 'host'"):
+        await run(node, "FOR p IN POINTS(cpu) RETURN p.host_1")
 
 
 @pytest.mark.parametrize(

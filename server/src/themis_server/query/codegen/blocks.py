@@ -176,7 +176,7 @@ class BlockWriter:
                 self._reserve_loop()
                 if write.function.loops or not isinstance(source, Subplan):
                     self.read(source)
-                write.function.loop(f"for {self.local(variable)} in {self._source(source, step.at)}")
+                write.function.loop(f"for {self.local(variable)} in {self._source(step)}")
             case GraphSearch():
                 self._reserve_loop()
                 emit_graph_search(self, step, self._projections)
@@ -486,13 +486,16 @@ class BlockWriter:
         write.program.functions.append(function)
         return function.name
 
-    def _source(self, source: Node, at: int) -> str:
-        write = self.write
+    def _source(self, step: Unnest) -> str:
+        write, source = self.write, step.source
         if isinstance(source, Binary) and source.operator == "..":
             return f"span({write.value(source.left)}, {write.value(source.right)})"
         if isinstance(source, Subplan):
             return write.rows(source)
-        return write.loop_source(source, at)
+        needs = self._projections.get(step.variable.id)
+        consumer = next((one for one in self.later_steps() if isinstance(one, Limit | Sort | Collect | Modify)), None)
+        reads_all = needs is not None and (needs.whole or needs.text) and not isinstance(consumer, Limit)
+        return write.loop_source(source, step.at, reads_all=reads_all)
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

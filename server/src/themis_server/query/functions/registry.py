@@ -36,7 +36,10 @@ class Function(NamedTuple):
     summary: str
     examples: tuple[Example, ...]
     iterate: Callable[..., Iterator[Any] | None] | None = None
-    """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null."""
+    """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null.
+
+    After the run, it is told whether the loop uses whole elements and has no LIMIT that would end it early.
+    """
 
 
 FUNCTIONS: Final[dict[str, Function]] = {}

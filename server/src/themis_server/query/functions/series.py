@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, count, groupby, repeat
-from typing import Any, Final
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
+from itertools import chain, count, islice, repeat
+from typing import Any, Final, TypeAlias
 
 import msgspec
 
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
@@ -31,11 +32,26 @@ class _Windows(msgspec.Struct, forbid_unknown_fields=True):
 
 
 _TAGS: Final = dict[str, str | tuple[str, ...]]
+_Page: TypeAlias = Sequence[SeriesPoints]
 
 
-def _iterate_points(run: Run, *arguments: Any) -> Iterator[dict[str, Any]] | None:
-    pages = _pages(run, *arguments)
-    return None if pages is None else chain.from_iterable(map(_RowBuilder(run).rows, pages))
+def _iterate_points(run: Run, reads_all: bool, *arguments: Any) -> Iterator[dict[str, Any]] | None:
+    read = _reader(run, *arguments)
+    return None if read is None else _loop_rows(run, read, reads_all=reads_all)
+
+
+def _loop_rows(run: Run, read: Callable[[], Iterator[_Page]], *, reads_all: bool) -> Iterator[dict[str, Any]]:
+    builder, pages = _RowBuilder(run), read()
+    if reads_all and len(first := list(islice(pages, 2))) > 1:
+        # A row has null for the fields that its series gets only later, so a first pass collects the names.
+        for page in chain(first, pages):
+            builder.add_names(page)
+        pages = read()
+    elif reads_all:
+        pages = iter(first)
+    for page in pages:
+        builder.add_names(page)
+        yield from builder.rows(page)
 
 
 @function("POINTS", pure=False, collections=(0,), iterate=_iterate_points)
@@ -47,14 +63,17 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
     the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
     suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
     """
-    pages = _pages(run, collection, start, end, tags, windows)
-    return None if pages is None else list(_RowBuilder(run).rows(list(chain.from_iterable(pages))))
+    if (read := _reader(run, collection, start, end, tags, windows)) is None:
+        return None
+    builder, found = _RowBuilder(run), list(chain.from_iterable(read()))
+    builder.add_names(found)
+    return list(builder.rows(found))
 
 
-def _pages(
+def _reader(
     run: Run, collection: Any, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None
-) -> Iterator[Sequence[SeriesPoints]] | None:
-    """Return the pages of a call; None after a warning about its arguments."""
+) -> Callable[[], Iterator[_Page]] | None:
+    """Return a function that reads the pages of a call; None after a warning about its arguments."""
     found = run.store.collection(collection) if collection.__class__ is str else None
     if found is None:
         run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
@@ -81,11 +100,11 @@ def _pages(
         options.zone,
         options.unit,
     )
-    return run.store.points(found, request)
+    return partial(run.store.points, found, request)
 
 
 class _RowBuilder:
-    """Turns pages into rows. Their attributes follow from the fields and tags up to the end of their page."""
+    """Turns pages into rows, whose attributes follow from the fields and tags that it has been given."""
 
     def __init__(self, run: Run) -> None:
         self._run = run
@@ -93,44 +112,59 @@ class _RowBuilder:
         self._tags: dict[str, None] = {}
         self._field_names: dict[str, str] = {}
         self._tag_names: dict[str, str] = {}
-        self._series: dict[str, Any] | None = None
-        """The tags of the current series, which may span pages."""
-        self._own: dict[str, None] = {}
-        self._infinite: set[str] = set()
+        self._fields_of: dict[str, dict[str, None]] = {}
+        """By series, which may span pages."""
+        self._infinite: set[tuple[str, str]] = set()
+        self._has_rows = False
 
-    def rows(self, page: Sequence[SeriesPoints]) -> Iterator[dict[str, Any]]:
-        """Yield the rows of the next page."""
-        self._name_attributes(page)
-        for tags, same in groupby(page, lambda series: series.tags):
-            pieces = list(same)
-            if tags != self._series:
-                self._series, self._own, self._infinite = tags, {}, set()
-            self._own |= dict.fromkeys(name for piece in pieces for name in piece.values)
-            names = [*[self._field_names.get(name, name) for name in self._own], "time"]
-            for piece in pieces:
-                labels = {self._tag_names.get(name, name): value for name, value in piece.tags.items()}
-                values = self._finite_values(piece)
-                columns = [values.get(name) or repeat(None, len(piece.time)) for name in self._own]
-                times = piece.time if piece.time_ns is None else map(int, piece.time_ns)
-                for row in zip(*columns, times, strict=True):
-                    yield labels | dict(zip(names, row, strict=True))
-
-    def _name_attributes(self, page: Sequence[SeriesPoints]) -> None:
-        self._fields |= dict.fromkeys(name for series in page for name in series.values)
-        self._tags |= dict.fromkeys(name for series in page for name in series.tags)
+    def add_names(self, page: _Page) -> None:
+        """Note the fields and tags of a page. Raises `QueryError` if that renames an attribute of earlier rows."""
+        before = self._attributes() if self._has_rows else {}
+        for series in page:
+            self._fields_of.setdefault(_identity(series), {}).update(dict.fromkeys(series.values))
+            self._fields |= dict.fromkeys(series.values)
+            self._tags |= dict.fromkeys(series.tags)
         taken = {"time", *self._fields, *self._tags}
         self._field_names = _renamed([name for name in self._fields if name == "time"], taken)
         self._tag_names = _renamed([name for name in self._tags if name == "time" or name in self._fields], taken)
+        after = self._attributes()
+        for (kind, name), attribute in before.items():
+            if after[kind, name] != attribute:
+                raise QueryError(
+                    Number.BAD_PARAMETER,
+                    f"POINTS: later points rename the {kind} {name[:64]!r}, which the loop has already returned; "
+                    "select the fields with the option fields, or give the tag and the field different names",
+                )
+
+    def rows(self, page: _Page) -> Iterator[dict[str, Any]]:
+        """Yield the rows of a page whose names were added."""
+        for series in page:
+            self._has_rows = True
+            fields, values = self._fields_of[_identity(series)], self._finite_values(series)
+            labels = {self._tag_names.get(name, name): value for name, value in series.tags.items()}
+            names = [*[self._field_names.get(name, name) for name in fields], "time"]
+            columns = [values.get(name) or repeat(None, len(series.time)) for name in fields]
+            times = series.time if series.time_ns is None else map(int, series.time_ns)
+            for row in zip(*columns, times, strict=True):
+                yield labels | dict(zip(names, row, strict=True))
+
+    def _attributes(self) -> dict[tuple[str, str], str]:
+        fields = {("field", name): self._field_names.get(name, name) for name in self._fields}
+        return fields | {("tag", name): self._tag_names.get(name, name) for name in self._tags}
 
     def _finite_values(self, series: SeriesPoints) -> dict[str, list[Any]]:
         values = dict(series.values)
         for name in series.infinite_fields:
-            if name not in self._infinite:
-                self._infinite.add(name)
+            if (warned := (_identity(series), name)) not in self._infinite:
+                self._infinite.add(warned)
                 detail = f"POINTS: {name[:64]!r} has infinite values, which are null in AQL"
                 self._run.warn(Number.NUMBER_OUT_OF_RANGE, detail)
             values[name] = [None if value in ("Infinity", "-Infinity") else value for value in values[name]]
         return values
+
+
+def _identity(series: SeriesPoints) -> str:
+    return repr(series.tags)
 
 
 def _renamed(names: Iterable[str], taken: set[str]) -> dict[str, str]:
