@@ -20,8 +20,8 @@ from tools import ports, sdks, tree
 from tools.bootstrap import BRIEF_JVM
 from tools.cluster import state
 
-# Seconds of the samples: the leader is killed after the first ones, and is back before the last ones.
-_SAMPLE_S = 12
+# The first sample must outlast the start of the others, which takes a busy host over ten seconds.
+_SAMPLE_S = 25
 _AWAY_S = 3.0
 _ENDS_S = 90.0
 _LAST_LINE = re.compile(r"^(\d+) writes acknowledged, (\d+) missing$")

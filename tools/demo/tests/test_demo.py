@@ -102,6 +102,7 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
     with demo_running(loaded.data, port, output) as process:
         wait_for(lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None)
         said = output.read_text(encoding="utf-8")
+        assert process.poll() is None, said
 
         (url,) = [shlex.split(line)[-1] for line in said.splitlines() if line.strip().startswith("curl ")]
         with urllib.request.urlopen(url) as answer:
