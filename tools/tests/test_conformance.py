@@ -108,7 +108,8 @@ def test_a_sample_gives_each_suite_to_one_sdk_and_a_full_run_to_all(tmp_path, mo
         suites += [words[index + 1] for index, word in enumerate(words) if word == "--filter"]
         assert ("--cluster" in words) == ("scenarios/live-cluster/" in words)
     files = [*(tree.CONFORMANCE / "cases").glob("*/*.yaml"), *(tree.ROOT / "spec" / "vectors").glob("*.json")]
-    assert sorted(suites) == sorted(f"{path.parent.name}/{path.stem}/" for path in files)
+    full_run_only = ["scenarios/concurrency-cluster/"]
+    assert sorted(suites + full_run_only) == sorted(f"{path.parent.name}/{path.stem}/" for path in files)
 
     monkeypatch.setenv(matrices.VARIABLE, "1")
     conformance.main(["--sdk", "java", "--sample"])
