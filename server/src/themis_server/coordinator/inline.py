@@ -31,10 +31,10 @@ from themis_server.coordinator.inline_store import (
     InlineStore,
     LookupRequiredError,
     NeedsFetch,
-    NeedsSetup,
     Prefetched,
     ViewOutdated,
 )
+from themis_server.coordinator.inline_vectors import NeedsSetup
 from themis_server.coordinator.prepared import PreparedStatements
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
