@@ -40,6 +40,7 @@ cases:
 
 - name: a-schema-that-cannot-be-is-refused
   about: The message says what is wrong.
+  limit_ms: 60000  # a reference makes the node start a helper process
   each:
   - {id: no-schema, with: {schema: {type: nonsense}, check: "true"}}
   - {id: another-document, with: {schema: {$ref: other.json}, check: "true"}}

@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import ForeignKeyRecord, Schema
+from themis_server.metadata.schemas import ForeignKeyRecord, Schema, SchemaRecord
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -25,7 +25,13 @@ _NAME_MAX: Final = 63
 _UNNAMEABLE: Final = re.compile(r"[^A-Za-z0-9_]+")
 
 
-def parse_foreign_keys(definitions: Sequence[models.ForeignKeyDefinition], schema: Schema) -> list[ForeignKeyRecord]:
+def compile_schema(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> SchemaRecord:
+    """Compile a schema and add its foreign keys. A helper process may run this, and must not import the handlers."""
+    schema.compile()
+    return msgspec.structs.replace(schema.record, foreign_keys=tuple(_parse_foreign_keys(keys, schema)))
+
+
+def _parse_foreign_keys(definitions: Sequence[models.ForeignKeyDefinition], schema: Schema) -> list[ForeignKeyRecord]:
     """Validate foreign keys as far as possible without their parents; raises invalid_body."""
     if len(definitions) > FOREIGN_KEYS_MAX:
         raise _invalid(f"a schema has at most {FOREIGN_KEYS_MAX} foreign keys, not {len(definitions)}", "/foreign_keys")

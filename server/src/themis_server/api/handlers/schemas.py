@@ -13,7 +13,7 @@ from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_integers, decode_body
-from themis_server.api.foreign_keys import foreign_key_model, parse_foreign_keys
+from themis_server.api.foreign_keys import compile_schema, foreign_key_model
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
@@ -169,16 +169,11 @@ class SchemaHandlers:
         # The schema is asked about one document for each field of a foreign key, with an object for each name.
         probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])
         try:
-            return await schema_calls.call(queue, Schema(record, 0), probes or b"{}", partial(_compile, keys))
+            return await schema_calls.call(queue, Schema(record, 0), probes or b"{}", partial(compile_schema, keys))
         except InvalidSchema as error:
             raise _invalid(str(error), error.pointer) from None
         except OffloadLimitError as error:
             raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
-
-
-def _compile(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> SchemaRecord:
-    schema.compile()
-    return msgspec.structs.replace(schema.record, foreign_keys=tuple(parse_foreign_keys(keys, schema)))
 
 
 def _reject_unsupported(raw: bytes) -> None:
