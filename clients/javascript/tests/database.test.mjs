@@ -109,7 +109,7 @@ for (const [place, within] of [
       const users = scope.collection("users");
       const a = JSON.parse(JSON.stringify(await users.get("a")));
       await assert.rejects(users.insert(a), DuplicateKeyError);
-      await assert.rejects(users.put("a", a, { ifMatch: `${a._rev}1`.slice(-9) }), PreconditionFailedError);
+      await assert.rejects(users.put("a", a, { ifMatch: String(Number(a._rev) + 1) }), PreconditionFailedError);
       await assert.rejects(users.put("a", a, { ifMatch: undefined }), /ifMatch/);
       await assert.rejects(users.patch("a", { $set: { n: 2 } }), /call update/);
       await assert.rejects(users.put("a", { $inc: { n: 2 } }), /call update/);
