@@ -60,7 +60,7 @@ tags:
       Read, write or delete many entities in one request. A batch is not a transaction: each item succeeds or fails
       independently, and the response has one item per request item, in order.
   - name: Documents
-    description: Find, count, update and delete documents without writing AQL, and draw numbers from sequences.
+    description: Find, search, count, update and delete documents without writing AQL, and draw numbers from sequences.
   - name: Transactions
     description: |
       Write entities of any collections and shards atomically. Transactions are optimistic: a client reads with ordinary
@@ -613,6 +613,54 @@ paths:
                     extra:
                       warnings: []
                       stats: {writes_executed: 0, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 1, execution_time_s: 0.001, memory_bytes_max: 0}
+
+  /documents/search:
+    post:
+      operationId: search
+      tags: [Documents]
+      summary: Search a collection for what a user typed.
+      description: |
+        Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
+        completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
+        runs as one AQL statement, which the response includes. It needs release 0.7.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: search
+      x-themis-errors: [$every, $path, $body, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, integer_out_of_range, query_limit, query_stopped, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/Session'
+      requestBody:
+        description: What to search for, and where.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SearchRequest'}
+            examples:
+              headphones:
+                value: {collection: products, query: wireles headph, fields: {title: 3, body: 1}, facets: [brand], highlight: true}
+      responses:
+        '200':
+          description: The page of hits, best first.
+          headers:
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SearchResponse'}
+              examples:
+                found:
+                  value:
+                    hits:
+                      - document: {_key: h1, _id: products/h1, _rev: '347839217660001', title: Wireless headphones, brand: Acme}
+                        score: 4.2
+                        highlights: {title: ['<mark>Wireless</mark> <mark>headphones</mark>'], body: []}
+                    total: 1
+                    facets: {brand: [{value: Acme, count: 1}]}
+                    aql: 'LET hits = (FOR d IN @@collection SEARCH MATCH_TEXT([d.@field0, d.@field1], @query, @options) ...'
+                    bind_vars: {'@collection': products, query: wireles headph}
+                    warnings: []
+                    stats: {writes_executed: 0, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 1, execution_time_s: 0.002, memory_bytes_max: 0}
 
   /documents/write:
     post:
@@ -6978,6 +7026,101 @@ components:
         How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element, and a path
         continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does, but a find or count
         warns if `elements` would differ, and a write fails at a document that only `whole` selects.
+    SearchOperator: {type: string, enum: [or, and], description: 'Whether a match needs any word of the query, or all.'}
+    SearchRequest:
+      type: object
+      description: A search by text, by a vector, or by both.
+      additionalProperties: false
+      required: [collection, query]
+      properties:
+        collection: {description: The collection., $ref: '#/components/schemas/Name'}
+        query:
+          type: string
+          maxLength: 10000
+          description: |
+            What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
+            blank query matches every document that passes the filter.
+        namespace: {description: 'The namespace. Default: `default`.', $ref: '#/components/schemas/Name'}
+        fields:
+          type: object
+          description: |
+            The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16. Default: the
+            attributes of the collection's full-text index, or else the string columns of its schema.
+          additionalProperties: {}
+        analyzer: {type: string, maxLength: 100, description: "The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else `text_en`."}
+        operator: {description: 'Whether a match needs any word or all. Default: or.', $ref: '#/components/schemas/SearchOperator'}
+        typos: {type: boolean, description: 'Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true.'}
+        prefix: {type: boolean, description: 'Whether the last word may be incomplete, unless a space follows it. Default: true.'}
+        synonyms:
+          type: array
+          description: Groups of equivalent words or phrases.
+          maxItems: 1000
+          items:
+            type: array
+            description: One group.
+            items: {type: string, description: A word or a phrase.}
+        stop_words:
+          type: array
+          description: Words of the query to ignore.
+          maxItems: 1000
+          items: {type: string, description: A word.}
+        filter: {type: object, additionalProperties: {}, description: 'The conditions, as for `find`. Default: all documents.'}
+        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        facets:
+          type: array
+          description: The paths whose values to count among all matches. An array counts once for each distinct element.
+          maxItems: 16
+          items: {type: string, description: A dotted path.}
+        facet_limit: {type: integer, format: int32, minimum: 1, maximum: 1000, description: 'The number of most frequent values of each facet. Default: 10.'}
+        highlight: {type: boolean, description: 'Whether each hit has the fragments of its fields that match. Default: false.'}
+        vector:
+          type: array
+          description: A vector to rank by similarity as well. With a blank query, it alone ranks.
+          minItems: 1
+          maxItems: 16384
+          items: {type: number, description: One of its numbers.}
+        vector_field: {type: string, minLength: 1, maxLength: 1024, description: 'The path that has the vectors. Default: `embedding`.'}
+        vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: "The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."}
+        metric: {description: 'The similarity metric. Default: cosine.', $ref: '#/components/schemas/VectorMetric'}
+        candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
+        limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}
+        offset: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'The number of hits before the page. Default: 0.'}
+        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
+        max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
+    SearchMatch:
+      type: object
+      description: A document that a search found.
+      required: [document, score]
+      properties:
+        document: {type: object, additionalProperties: {}, description: 'The document, as `find` returns it.'}
+        score: {type: number, description: 'Its relevance; higher is better. Scores of different searches are not comparable.'}
+        highlights:
+          type: object
+          description: |
+            With `highlight`: for each field that was searched, an array of fragments, which is empty if nothing in it matches.
+            They are HTML-escaped, with `<mark>` around the matches.
+          additionalProperties: {}
+    SearchResponse:
+      type: object
+      description: One page of a search.
+      required: [hits, total, aql, bind_vars, warnings, stats]
+      properties:
+        hits:
+          type: array
+          description: The page, best first.
+          items: {$ref: '#/components/schemas/SearchMatch'}
+        total: {description: The number of matches on all pages., $ref: '#/components/schemas/Count'}
+        facets:
+          type: object
+          description: 'If requested: for each path, an array of objects with `value` and `count`, the most frequent first.'
+          additionalProperties: {}
+        aql: {type: string, description: The statement that ran.}
+        bind_vars: {type: object, additionalProperties: {}, description: Its bind parameters.}
+        warnings:
+          type: array
+          description: The warnings of the statement.
+          items: {$ref: '#/components/schemas/QueryWarning'}
+        stats: {description: Its execution statistics., $ref: '#/components/schemas/QueryStats'}
     DocumentReadOp: {type: string, enum: [find, find_one, count, translate], description: The kind of a read.}
     DocumentRead:
       type: object

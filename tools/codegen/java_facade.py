@@ -27,7 +27,7 @@ _REQUESTS: Final = frozenset(
     {"create_collection", "create_index", "vector_search", "graph_traverse", "graph_paths", "query_points"}
 )
 _NOT_ADMINISTRATIVE: Final = re.compile(
-    r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
+    r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"
 )
 # Admin calls the client, which the package of the models must not depend on.
 _ADMIN_PACKAGE: Final = f"{PACKAGE}.admin"

@@ -14,7 +14,7 @@ __all__ = ["FACADE", "emit_admin", "emit_facade_twin"]
 FACADE: Final = ("database", "database_transaction", "document_collection")
 
 _NOT_ADMINISTRATIVE: Final = re.compile(
-    r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
+    r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"
 )
 _TWINS: Final = re.compile(
     r"\b(Admin|ChangeFeed|Database|DatabaseTransaction|DocumentCollection|RowStream|ThemisClient|Transaction"

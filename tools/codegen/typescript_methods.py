@@ -43,6 +43,8 @@ _ARGUMENTS: Final = frozenset(
         ("downsamplePoints", "collection"),
         ("downsamplePoints", "into"),
         ("queryPoints", "collection"),
+        ("search", "collection"),
+        ("search", "query"),
         ("vectorSearch", "embedding"),
         ("startQuery", "query"),
     }
@@ -98,7 +100,7 @@ export class Admin {
   }
 """
 _NOT_ADMINISTRATIVE: Final = re.compile(
-    r"next_value|count_collection|graph_(traverse|paths)|vector_search|query_(points|language)|log_(in|out)\w*"
+    r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"
 )
 
 

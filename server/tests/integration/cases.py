@@ -439,6 +439,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "batchDelete": ({"urns": []}, {}),
     "commitTransaction": ({"operations": []}, {}),
     "queryInTransaction": ({"statement": {"query": "RETURN 1"}}, {}),
+    "search": ({"collection": "x", "query": ""}, {}),
     "readDocuments": ({"op": "count", "collection": "x"}, {}),
     "writeDocuments": ({"op": "delete_where", "collection": "x", "filter": {"a": 1}}, {}),
     "beginTransaction": ({"read_only": False}, {}),

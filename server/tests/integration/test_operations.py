@@ -138,6 +138,7 @@ ELSEWHERE = {
     "createCollection": {"namespace_not_found"},
     "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
     "setSchema": {"index_limit"},
+    "search": {"query_limit", "query_stopped"},
     "vectorSearch": {"query_limit", "query_stopped"},
     "downsamplePoints": {"query_limit"},
     "queryPoints": {"query_limit"},

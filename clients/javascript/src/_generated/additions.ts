@@ -64,4 +64,7 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "startImport/options/staged", "streamChanges?array_matching", "vectorSearch/array_matching",
     "writeDocuments/array_matching",
   ],
+  "0.7": [
+    "search",
+  ],
 };

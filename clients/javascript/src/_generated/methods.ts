@@ -83,9 +83,12 @@ import {
   type QueryStopped,
   QueryView,
   type Quota,
+  ReadLevel,
   type RejectedRow,
   type ReplicasSet,
   type SavedQuery,
+  SearchOperator,
+  type SearchResponse,
   type SeriesFound,
   type ShardChanged,
   TimeUnit,
@@ -154,6 +157,7 @@ import {
   isReplicasSet,
   isSavedQuery,
   isSavedQueryList,
+  isSearchResponse,
   isSequenceValue,
   isShardChanged,
   isUser,
@@ -263,6 +267,8 @@ export type {
   ReplicaStatus,
   SampledField,
   SavedQuery,
+  SearchMatch,
+  SearchResponse,
   SeriesFound,
   ShardChanged,
   ShardCount,
@@ -277,6 +283,107 @@ export type {
   VersionInfo,
   Violation,
 } from "./models.js";
+
+/** Options of `search`. */
+export interface SearchOptions extends CallOptions, NamespaceOption {
+  /**
+   * The weight of each path to search, such as
+   * `{"title": 3, "reviews[*].text": 1}`; at most 16. Default: the attributes
+   * of the collection's full-text index, or else the string columns of its
+   * schema.
+   */
+  readonly fields?: Record<string, unknown>;
+
+  /**
+   * The analyzer, such as `text_de`. Default: that of the collection's
+   * full-text index, or else `text_en`.
+   */
+  readonly analyzer?: string;
+
+  /** Whether a match needs any word or all. Default: or. */
+  readonly operator?: SearchOperator;
+
+  /**
+   * Whether a word of 4 letters may have one typo, and a word of 8 letters two.
+   * Default: true.
+   */
+  readonly typos?: boolean;
+
+  /**
+   * Whether the last word may be incomplete, unless a space follows it.
+   * Default: true.
+   */
+  readonly prefix?: boolean;
+
+  /** Groups of equivalent words or phrases. */
+  readonly synonyms?: readonly (readonly string[])[];
+
+  /** Words of the query to ignore. */
+  readonly stopWords?: readonly string[];
+
+  /** The conditions, as for `find`. Default: all documents. */
+  readonly filter?: Record<string, unknown>;
+
+  /** How the filter matches arrays. Default: checked. */
+  readonly arrayMatching?: ArrayMatching;
+
+  /**
+   * The paths whose values to count among all matches. An array counts once for
+   * each distinct element.
+   */
+  readonly facets?: readonly string[];
+
+  /** The number of most frequent values of each facet. Default: 10. */
+  readonly facetLimit?: number;
+
+  /**
+   * Whether each hit has the fragments of its fields that match. Default:
+   * false.
+   */
+  readonly highlight?: boolean;
+
+  /**
+   * A vector to rank by similarity as well. With a blank query, it alone ranks.
+   */
+  readonly vector?: ArrayLike<number>;
+
+  /** The path that has the vectors. Default: `embedding`. */
+  readonly vectorField?: string;
+
+  /**
+   * The weight of the ranking by similarity in rank fusion, where the text's is
+   * 1. Default: 1.
+   */
+  readonly vectorWeight?: number;
+
+  /** The similarity metric. Default: cosine. */
+  readonly metric?: VectorMetric;
+
+  /**
+   * With `vector`, how many of the best documents of each ranking are matches.
+   * All pages of a search need the same value. Default: 50, or `limit` if that
+   * is more.
+   */
+  readonly candidates?: number;
+
+  /** The size of the page. Default: 10. */
+  readonly limit?: number;
+
+  /** The number of hits before the page. Default: 0. */
+  readonly offset?: number;
+
+  /**
+   * The read consistency level. Default: the `query_consistency` of the
+   * namespace.
+   */
+  readonly consistency?: ReadLevel;
+
+  /**
+   * With bounded consistency, how far behind a replica may be, in milliseconds.
+   * Default: 5000.
+   */
+  readonly maxLagMs?: number;
+}
 
 /** Options of `createNamespace`. */
 export interface CreateNamespaceOptions extends WriteOptions {
@@ -1263,6 +1370,80 @@ export abstract class OperationMethods {
   /** @internal */
   constructor(core: ClientCore) {
     this.#core = core;
+  }
+
+  /**
+   * Search a collection for what a user typed.
+   *
+   * Returns one page of the best matches, their total, and optionally facets
+   * and highlights. It tolerates typos, and completes the last word. With
+   * `vector`, the ranking by text and the ranking by similarity are fused. The
+   * search runs as one AQL statement, which the response includes. It needs
+   * release 0.7.
+   *
+   * @param collection The collection.
+   * @param query What the user typed: up to 64 words, `"quoted phrases"` that
+   * are required, and `-words` that are excluded. A blank query matches every
+   * document that passes the filter.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async search(collection: string, query: string, options: SearchOptions = {}): Promise<SearchResponse> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "fields",
+      "analyzer",
+      "operator",
+      "typos",
+      "prefix",
+      "synonyms",
+      "stopWords",
+      "filter",
+      "arrayMatching",
+      "facets",
+      "facetLimit",
+      "highlight",
+      "vector",
+      "vectorField",
+      "vectorWeight",
+      "metric",
+      "candidates",
+      "limit",
+      "offset",
+      "consistency",
+      "maxLagMs",
+    ]);
+    return invoke(this.#core, "search", isSearchResponse, options, {
+      body: {
+        collection: checkName(collection, "collection"),
+        query,
+        fields: options.fields,
+        analyzer: options.analyzer,
+        operator: ifDefined(checkChoice, options.operator, "operator", Object.values(SearchOperator)),
+        typos: options.typos,
+        prefix: options.prefix,
+        synonyms: options.synonyms,
+        stop_words: options.stopWords,
+        filter: options.filter,
+        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
+        facets: options.facets,
+        facet_limit: options.facetLimit,
+        highlight: options.highlight,
+        vector: options.vector,
+        vector_field: options.vectorField,
+        vector_weight: options.vectorWeight,
+        metric: ifDefined(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
+        candidates: options.candidates,
+        limit: options.limit,
+        offset: options.offset,
+        consistency: ifDefined(checkChoice, options.consistency, "consistency", Object.values(ReadLevel)),
+        max_lag_ms: options.maxLagMs,
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
   }
 
   /**
@@ -3471,6 +3652,27 @@ export abstract class HandleOperations {
   abstract readonly name: string;
   /** The collection's namespace. */
   abstract readonly namespace: string;
+
+  /**
+   * Search a collection for what a user typed.
+   *
+   * Returns one page of the best matches, their total, and optionally facets
+   * and highlights. It tolerates typos, and completes the last word. With
+   * `vector`, the ranking by text and the ranking by similarity are fused. The
+   * search runs as one AQL statement, which the response includes. It needs
+   * release 0.7.
+   *
+   * @param query What the user typed: up to 64 words, `"quoted phrases"` that
+   * are required, and `-words` that are excluded. A blank query matches every
+   * document that passes the filter.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async search(query: string, options: Omit<SearchOptions, "namespace"> = {}): Promise<SearchResponse> {
+    return this.client.search(this.name, query, bindOptions(options, { namespace: this.namespace }));
+  }
 
   /**
    * Create a collection.

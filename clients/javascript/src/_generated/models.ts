@@ -61,6 +61,18 @@ export const ArrayMatching = {
  */
 export type ArrayMatching = (typeof ArrayMatching)[keyof typeof ArrayMatching];
 
+/** Whether a match needs any word of the query, or all. */
+export const SearchOperator = {
+  /** `or`. */
+  OR: "or",
+  /** `and`. */
+  AND: "and",
+} as const;
+
+// prettier-ignore
+/** Whether a match needs any word of the query, or all. */
+export type SearchOperator = (typeof SearchOperator)[keyof typeof SearchOperator];
+
 /** The kind of a read. */
 export const DocumentReadOp = {
   /** `find`. */
@@ -884,6 +896,246 @@ export interface TransactionRequest {
 
   /** The token of its reservation, which the request releases. */
   readonly token?: string;
+}
+
+/** A search by text, by a vector, or by both. */
+export interface SearchRequest {
+  /** The collection. */
+  readonly collection: string;
+
+  /**
+   * What the user typed: up to 64 words, `"quoted phrases"` that are required,
+   * and `-words` that are excluded. A blank query matches every document that
+   * passes the filter.
+   */
+  readonly query: string;
+
+  /** The namespace. Default: `default`. */
+  readonly namespace?: string;
+
+  /**
+   * The weight of each path to search, such as
+   * `{"title": 3, "reviews[*].text": 1}`; at most 16. Default: the attributes
+   * of the collection's full-text index, or else the string columns of its
+   * schema.
+   */
+  readonly fields?: Record<string, unknown>;
+
+  /**
+   * The analyzer, such as `text_de`. Default: that of the collection's
+   * full-text index, or else `text_en`.
+   */
+  readonly analyzer?: string;
+
+  /** Whether a match needs any word or all. Default: or. */
+  readonly operator?: SearchOperator;
+
+  /**
+   * Whether a word of 4 letters may have one typo, and a word of 8 letters two.
+   * Default: true.
+   */
+  readonly typos?: boolean;
+
+  /**
+   * Whether the last word may be incomplete, unless a space follows it.
+   * Default: true.
+   */
+  readonly prefix?: boolean;
+
+  /** Groups of equivalent words or phrases. */
+  readonly synonyms?: readonly (readonly string[])[];
+
+  /** Words of the query to ignore. */
+  readonly stop_words?: readonly string[];
+
+  /** The conditions, as for `find`. Default: all documents. */
+  readonly filter?: Record<string, unknown>;
+
+  /** How the filter matches arrays. Default: checked. */
+  readonly array_matching?: ArrayMatching;
+
+  /**
+   * The paths whose values to count among all matches. An array counts once for
+   * each distinct element.
+   */
+  readonly facets?: readonly string[];
+
+  /** The number of most frequent values of each facet. Default: 10. */
+  readonly facet_limit?: number;
+
+  /**
+   * Whether each hit has the fragments of its fields that match. Default:
+   * false.
+   */
+  readonly highlight?: boolean;
+
+  /**
+   * A vector to rank by similarity as well. With a blank query, it alone ranks.
+   */
+  readonly vector?: readonly number[];
+
+  /** The path that has the vectors. Default: `embedding`. */
+  readonly vector_field?: string;
+
+  /**
+   * The weight of the ranking by similarity in rank fusion, where the text's is
+   * 1. Default: 1.
+   */
+  readonly vector_weight?: number;
+
+  /** The similarity metric. Default: cosine. */
+  readonly metric?: VectorMetric;
+
+  /**
+   * With `vector`, how many of the best documents of each ranking are matches.
+   * All pages of a search need the same value. Default: 50, or `limit` if that
+   * is more.
+   */
+  readonly candidates?: number;
+
+  /** The size of the page. Default: 10. */
+  readonly limit?: number;
+
+  /** The number of hits before the page. Default: 0. */
+  readonly offset?: number;
+
+  /**
+   * The read consistency level. Default: the `query_consistency` of the
+   * namespace.
+   */
+  readonly consistency?: ReadLevel;
+
+  /**
+   * With bounded consistency, how far behind a replica may be, in milliseconds.
+   * Default: 5000.
+   */
+  readonly max_lag_ms?: number;
+}
+
+/** A document that a search found. */
+export interface SearchMatch {
+  /** The document, as `find` returns it. */
+  readonly document: Record<string, unknown>;
+
+  /**
+   * Its relevance; higher is better. Scores of different searches are not
+   * comparable.
+   */
+  readonly score: number;
+
+  /**
+   * With `highlight`: for each field that was searched, an array of fragments,
+   * which is empty if nothing in it matches. They are HTML-escaped, with
+   * `<mark>` around the matches.
+   */
+  readonly highlights?: Record<string, unknown>;
+}
+
+/**
+ * A warning about a value that could not be computed and is null in the rows,
+ * or about a weaker guarantee.
+ */
+export interface QueryWarning {
+  /** Its number, as in the public table of AQL. */
+  readonly code: number;
+
+  /** A human-readable message. */
+  readonly message: string;
+}
+
+/** How a query reaches its data. */
+export interface QueryRouting {
+  /**
+   * `single_shard`: a key leads to the shard; a unique value or a constraint
+   * may add others. `namespace_local`: it runs on the shard of a colocated
+   * namespace. `scatter_gather`: it accesses one collection in several shards.
+   * `cross_shard_join`: it combines several reads, or follows edges, across
+   * shards.
+   */
+  readonly strategy: string;
+
+  /** The number of shards read or written. */
+  readonly shards: number;
+
+  /** The number of nodes that are asked for those shards. */
+  readonly nodes: number;
+
+  /**
+   * The consecutive round trips to other nodes, without read barriers and
+   * replication; absent in a plan.
+   */
+  readonly rounds?: number;
+}
+
+/** A query's execution statistics. */
+export interface QueryStats {
+  /** How many documents it wrote. */
+  readonly writes_executed: number;
+
+  /** How many writes it skipped, as its options allow. */
+  readonly writes_ignored: number;
+
+  /** How many documents it read in scans. */
+  readonly documents_scanned: number;
+
+  /** How many documents it read by their keys. */
+  readonly documents_looked_up: number;
+
+  /**
+   * The number of rows without the last LIMIT, if requested and there is one.
+   */
+  readonly full_count?: number;
+
+  /** Its execution time in seconds. */
+  readonly execution_time_s: number;
+
+  /** Its peak memory in bytes, beyond that of an idle worker. */
+  readonly memory_bytes_max: number;
+
+  /** Whether the rows came from the result cache. */
+  readonly from_cache?: boolean;
+
+  /**
+   * Present and true if the query wrote in parts, not as one transaction. The
+   * first warning says why.
+   */
+  readonly writes_in_parts?: boolean;
+
+  /**
+   * The bytes that it wrote to temporary files, on all nodes; absent if it
+   * fitted in memory.
+   */
+  readonly spilled_bytes?: number;
+
+  /** What it has contacted so far. */
+  readonly routing?: QueryRouting;
+}
+
+/** One page of a search. */
+export interface SearchResponse {
+  /** The page, best first. */
+  readonly hits: readonly SearchMatch[];
+
+  /** The number of matches on all pages. */
+  readonly total: number;
+
+  /**
+   * If requested: for each path, an array of objects with `value` and `count`,
+   * the most frequent first.
+   */
+  readonly facets?: Record<string, unknown>;
+
+  /** The statement that ran. */
+  readonly aql: string;
+
+  /** Its bind parameters. */
+  readonly bind_vars: Record<string, unknown>;
+
+  /** The warnings of the statement. */
+  readonly warnings: readonly QueryWarning[];
+
+  /** Its execution statistics. */
+  readonly stats: QueryStats;
 }
 
 /**
@@ -2053,18 +2305,6 @@ export interface SavedQuery {
   readonly changed_at: string;
 }
 
-/**
- * A warning about a value that could not be computed and is null in the rows,
- * or about a weaker guarantee.
- */
-export interface QueryWarning {
-  /** Its number, as in the public table of AQL. */
-  readonly code: number;
-
-  /** A human-readable message. */
-  readonly message: string;
-}
-
 /** The result of a saved query. */
 export interface SavedQueryRows {
   /** All its rows. */
@@ -2944,74 +3184,6 @@ export interface QueryNext {
 
   /** The maximum number of rows per response. Default: unchanged. */
   readonly batch_size?: number;
-}
-
-/** How a query reaches its data. */
-export interface QueryRouting {
-  /**
-   * `single_shard`: a key leads to the shard; a unique value or a constraint
-   * may add others. `namespace_local`: it runs on the shard of a colocated
-   * namespace. `scatter_gather`: it accesses one collection in several shards.
-   * `cross_shard_join`: it combines several reads, or follows edges, across
-   * shards.
-   */
-  readonly strategy: string;
-
-  /** The number of shards read or written. */
-  readonly shards: number;
-
-  /** The number of nodes that are asked for those shards. */
-  readonly nodes: number;
-
-  /**
-   * The consecutive round trips to other nodes, without read barriers and
-   * replication; absent in a plan.
-   */
-  readonly rounds?: number;
-}
-
-/** A query's execution statistics. */
-export interface QueryStats {
-  /** How many documents it wrote. */
-  readonly writes_executed: number;
-
-  /** How many writes it skipped, as its options allow. */
-  readonly writes_ignored: number;
-
-  /** How many documents it read in scans. */
-  readonly documents_scanned: number;
-
-  /** How many documents it read by their keys. */
-  readonly documents_looked_up: number;
-
-  /**
-   * The number of rows without the last LIMIT, if requested and there is one.
-   */
-  readonly full_count?: number;
-
-  /** Its execution time in seconds. */
-  readonly execution_time_s: number;
-
-  /** Its peak memory in bytes, beyond that of an idle worker. */
-  readonly memory_bytes_max: number;
-
-  /** Whether the rows came from the result cache. */
-  readonly from_cache?: boolean;
-
-  /**
-   * Present and true if the query wrote in parts, not as one transaction. The
-   * first warning says why.
-   */
-  readonly writes_in_parts?: boolean;
-
-  /**
-   * The bytes that it wrote to temporary files, on all nodes; absent if it
-   * fitted in memory.
-   */
-  readonly spilled_bytes?: number;
-
-  /** What it has contacted so far. */
-  readonly routing?: QueryRouting;
 }
 
 /** An index that a step of a plan does not use. */

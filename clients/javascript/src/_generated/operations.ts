@@ -14,6 +14,7 @@ export type OperationId =
   | "batchPut"
   | "batchDelete"
   | "readDocuments"
+  | "search"
   | "writeDocuments"
   | "nextValue"
   | "commitTransaction"
@@ -225,6 +226,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "readDocuments",
     method: "POST",
     path: "/documents/read",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  search: {
+    operationId: "search",
+    method: "POST",
+    path: "/documents/search",
     idempotent: true,
     isKeyed: false,
     isRead: false,

@@ -138,6 +138,8 @@ import type {
   SampledField,
   SavedQuery,
   SavedQueryList,
+  SearchMatch,
+  SearchResponse,
   SequenceValue,
   SeriesFound,
   Shard,
@@ -307,6 +309,22 @@ export const isQueryResult: Shape<QueryResult> = record<QueryResult>({
   extra: isQueryExtra,
   transaction: optional(isTransactionEffects),
   next: optional(text),
+});
+
+export const isSearchMatch: Shape<SearchMatch> = record<SearchMatch>({
+  document: isObject,
+  score: number,
+  highlights: optional(isObject),
+});
+
+export const isSearchResponse: Shape<SearchResponse> = record<SearchResponse>({
+  hits: list(isSearchMatch),
+  total: integer,
+  facets: optional(isObject),
+  aql: text,
+  bind_vars: isObject,
+  warnings: list(isQueryWarning),
+  stats: isQueryStats,
 });
 
 export const isSequenceValue: Shape<SequenceValue> = record<SequenceValue>({

@@ -17,6 +17,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "batchPut": ("POST", "/batch/put"),
     "batchDelete": ("POST", "/batch/delete"),
     "readDocuments": ("POST", "/documents/read"),
+    "search": ("POST", "/documents/search"),
     "writeDocuments": ("POST", "/documents/write"),
     "nextValue": ("POST", "/namespaces/{namespace}/sequences/{sequence}/next"),
     "commitTransaction": ("POST", "/transactions"),

@@ -247,6 +247,10 @@ __all__ = [
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
+    "SearchMatch",
+    "SearchOperator",
+    "SearchRequest",
+    "SearchResponse",
     "SequenceValue",
     "SeriesFound",
     "SeriesToAppend",
@@ -316,6 +320,9 @@ and a path continues into arrays. `whole` compares an array as one value. `check
 but a find or count warns if `elements` would differ, and a write fails at a document that only `whole`
 selects.
 """
+
+SearchOperator: TypeAlias = Literal["or", "and"]
+"""Whether a match needs any word of the query, or all."""
 
 DocumentReadOp: TypeAlias = Literal["find", "find_one", "count", "translate"]
 """The kind of a read."""
@@ -683,6 +690,199 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     token: str | msgspec.UnsetType = msgspec.UNSET
     """The token of its reservation, which the request releases."""
+
+
+class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A search by text, by a vector, or by both."""
+
+    collection: Annotated[
+        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+    ]
+    """The collection."""
+
+    query: Annotated[str, msgspec.Meta(max_length=10000)]
+    """What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
+    blank query matches every document that passes the filter.
+    """
+
+    namespace: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """The namespace. Default: `default`."""
+
+    fields: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16. Default: the
+    attributes of the collection's full-text index, or else the string columns of its schema.
+    """
+
+    analyzer: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
+    """The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else `text_en`."""
+
+    operator: SearchOperator | msgspec.UnsetType = msgspec.UNSET
+    """Whether a match needs any word or all. Default: or."""
+
+    typos: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true."""
+
+    prefix: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether the last word may be incomplete, unless a space follows it. Default: true."""
+
+    synonyms: list[list[str]] | msgspec.UnsetType = msgspec.UNSET
+    """Groups of equivalent words or phrases."""
+
+    stop_words: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """Words of the query to ignore."""
+
+    filter: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """The conditions, as for `find`. Default: all documents."""
+
+    array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
+    """How the filter matches arrays. Default: checked."""
+
+    facets: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The paths whose values to count among all matches. An array counts once for each distinct element."""
+
+    facet_limit: Annotated[int, msgspec.Meta(ge=1, le=1000)] | msgspec.UnsetType = msgspec.UNSET
+    """The number of most frequent values of each facet. Default: 10."""
+
+    highlight: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether each hit has the fragments of its fields that match. Default: false."""
+
+    vector: Annotated[list[float], msgspec.Meta(min_length=1)] | msgspec.UnsetType = msgspec.UNSET
+    """A vector to rank by similarity as well. With a blank query, it alone ranks."""
+
+    vector_field: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)] | msgspec.UnsetType = msgspec.UNSET
+    """The path that has the vectors. Default: `embedding`."""
+
+    vector_weight: Annotated[float, msgspec.Meta(le=1000000, gt=0)] | msgspec.UnsetType = msgspec.UNSET
+    """The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."""
+
+    metric: VectorMetric | msgspec.UnsetType = msgspec.UNSET
+    """The similarity metric. Default: cosine."""
+
+    candidates: Annotated[int, msgspec.Meta(ge=1, le=10000)] | msgspec.UnsetType = msgspec.UNSET
+    """With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same
+    value. Default: 50, or `limit` if that is more.
+    """
+
+    limit: Annotated[int, msgspec.Meta(ge=0, le=1000)] | msgspec.UnsetType = msgspec.UNSET
+    """The size of the page. Default: 10."""
+
+    offset: Annotated[int, msgspec.Meta(ge=0, le=100000)] | msgspec.UnsetType = msgspec.UNSET
+    """The number of hits before the page. Default: 0."""
+
+    consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
+    """The read consistency level. Default: the `query_consistency` of the namespace."""
+
+    max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+
+class SearchMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A document that a search found."""
+
+    document: msgspec.Raw
+    """The document, as `find` returns it."""
+
+    score: float
+    """Its relevance; higher is better. Scores of different searches are not comparable."""
+
+    highlights: msgspec.Raw | None = None
+    """With `highlight`: for each field that was searched, an array of fragments, which is empty if nothing in it
+    matches. They are HTML-escaped, with `<mark>` around the matches.
+    """
+
+
+class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
+
+    code: int
+    """Its number, as in the public table of AQL."""
+
+    message: str
+    """A human-readable message."""
+
+
+class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """How a query reaches its data."""
+
+    strategy: Literal["single_shard", "namespace_local", "scatter_gather", "cross_shard_join"]
+    """`single_shard`: a key leads to the shard; a unique value or a constraint may add others. `namespace_local`: it
+    runs on the shard of a colocated namespace. `scatter_gather`: it accesses one collection in several shards.
+    `cross_shard_join`: it combines several reads, or follows edges, across shards.
+    """
+
+    shards: int
+    """The number of shards read or written."""
+
+    nodes: int
+    """The number of nodes that are asked for those shards."""
+
+    rounds: int | None = None
+    """The consecutive round trips to other nodes, without read barriers and replication; absent in a plan."""
+
+
+class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A query's execution statistics."""
+
+    writes_executed: int
+    """How many documents it wrote."""
+
+    writes_ignored: int
+    """How many writes it skipped, as its options allow."""
+
+    documents_scanned: int
+    """How many documents it read in scans."""
+
+    documents_looked_up: int
+    """How many documents it read by their keys."""
+
+    full_count: int | None = None
+    """The number of rows without the last LIMIT, if requested and there is one."""
+
+    execution_time_s: float
+    """Its execution time in seconds."""
+
+    memory_bytes_max: int
+    """Its peak memory in bytes, beyond that of an idle worker."""
+
+    from_cache: bool | None = None
+    """Whether the rows came from the result cache."""
+
+    writes_in_parts: bool | None = None
+    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
+
+    spilled_bytes: int | None = None
+    """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
+
+    routing: QueryRouting | None = None
+    """What it has contacted so far."""
+
+
+class SearchResponse(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """One page of a search."""
+
+    hits: list[SearchMatch]
+    """The page, best first."""
+
+    total: int
+    """The number of matches on all pages."""
+
+    facets: msgspec.Raw | None = None
+    """If requested: for each path, an array of objects with `value` and `count`, the most frequent first."""
+
+    aql: str
+    """The statement that ran."""
+
+    bind_vars: msgspec.Raw
+    """Its bind parameters."""
+
+    warnings: list[QueryWarning]
+    """The warnings of the statement."""
+
+    stats: QueryStats
+    """Its execution statistics."""
 
 
 class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1763,16 +1963,6 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
     """When it was saved last."""
 
 
-class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
-
-    code: int
-    """Its number, as in the public table of AQL."""
-
-    message: str
-    """A human-readable message."""
-
-
 class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
     """The result of a saved query."""
 
@@ -2655,62 +2845,6 @@ class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields
 
     batch_size: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
     """The maximum number of rows per response. Default: unchanged."""
-
-
-class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
-    """How a query reaches its data."""
-
-    strategy: Literal["single_shard", "namespace_local", "scatter_gather", "cross_shard_join"]
-    """`single_shard`: a key leads to the shard; a unique value or a constraint may add others. `namespace_local`: it
-    runs on the shard of a colocated namespace. `scatter_gather`: it accesses one collection in several shards.
-    `cross_shard_join`: it combines several reads, or follows edges, across shards.
-    """
-
-    shards: int
-    """The number of shards read or written."""
-
-    nodes: int
-    """The number of nodes that are asked for those shards."""
-
-    rounds: int | None = None
-    """The consecutive round trips to other nodes, without read barriers and replication; absent in a plan."""
-
-
-class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """A query's execution statistics."""
-
-    writes_executed: int
-    """How many documents it wrote."""
-
-    writes_ignored: int
-    """How many writes it skipped, as its options allow."""
-
-    documents_scanned: int
-    """How many documents it read in scans."""
-
-    documents_looked_up: int
-    """How many documents it read by their keys."""
-
-    full_count: int | None = None
-    """The number of rows without the last LIMIT, if requested and there is one."""
-
-    execution_time_s: float
-    """Its execution time in seconds."""
-
-    memory_bytes_max: int
-    """Its peak memory in bytes, beyond that of an idle worker."""
-
-    from_cache: bool | None = None
-    """Whether the rows came from the result cache."""
-
-    writes_in_parts: bool | None = None
-    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
-
-    spilled_bytes: int | None = None
-    """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
-
-    routing: QueryRouting | None = None
-    """What it has contacted so far."""
 
 
 class UnusedIndex(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -61,7 +61,7 @@ class DocumentRequestParser:
             after = None if body.after is UNSET else body.after
             statement = statements.find(selection, sort, projection, body.limit or None, after, skip)
         options = models.QueryOptions(consistency=body.consistency, max_lag_ms=body.max_lag_ms)
-        return statement, self._request(statement, options, token)
+        return statement, self.request(statement, options, token)
 
     def write(self, raw: bytes, token: str | None) -> tuple[DocumentStatement, QueryRequest]:
         """Parse a `DocumentWrite`."""
@@ -69,22 +69,30 @@ class DocumentRequestParser:
         selection = self._target(body, raw)
         is_delete = body.op == "delete_where"
         statement = statements.delete_where(selection) if is_delete else _update(body, selection)
-        return statement, self._request(statement, models.QueryOptions(), token)
+        return statement, self.request(statement, models.QueryOptions(), token)
 
     def _target(self, body: models.DocumentRead | models.DocumentWrite, raw: bytes) -> Selection:
-        """Validate what all bodies share, and return the collection and the filter."""
-        check_document(raw, self._body_rules)
+        """Like `selection`, and refuse the members that its `op` does not take."""
+        selection = self.selection(body, raw)
         allowed = _MEMBERS[body.op]
         for name in body.__struct_fields__:
             if getattr(body, name) is not UNSET and name not in allowed and name not in _COMMON_MEMBERS:
                 raise _invalid(f"{body.op} does not take {name}; it takes {', '.join(allowed)}", name)
+        return selection
+
+    def selection(
+        self, body: models.DocumentRead | models.DocumentWrite | models.SearchRequest, raw: bytes
+    ) -> Selection:
+        """Validate what all bodies share, and return the collection and the filter."""
+        check_document(raw, self._body_rules)
         where = {} if body.filter is UNSET else msgspec.json.decode(body.filter)
         if not isinstance(where, dict):
             raise _invalid('filter must be an object, such as {"lang": "en"}', "filter")
         collection = QualifiedName(body.namespace or "default", body.collection)
         return Selection(collection, where, body.array_matching or "checked")
 
-    def _request(self, statement: DocumentStatement, options: models.QueryOptions, token: str | None) -> QueryRequest:
+    def request(self, statement: DocumentStatement, options: models.QueryOptions, token: str | None) -> QueryRequest:
+        """Return the query that runs a statement."""
         params = _encode(statement.params)
         query = models.QueryRequest(
             query=statement.text,

@@ -26,7 +26,7 @@ LIMITED: Final = frozenset(
         *("putEntity", "patchEntity", "deleteEntity", "insertEntity", "putByKey", "patchByKey", "deleteByKey"),
         *("batchGet", "batchPut", "batchDelete", "readDocuments", "writeDocuments", "countCollection"),
         *("queryAql", "runScript", "queryInTransaction", "commitTransaction"),
-        *("graphTraverse", "graphPaths", "vectorSearch"),
+        *("graphTraverse", "graphPaths", "vectorSearch", "search"),
         *("appendPoints", "queryPoints", "writeLines", "writeLinesV1", "prometheusRead"),
     }
 )

@@ -21,6 +21,7 @@ was lost; bind parameter values are never shown or logged. Must not know: HTTP, 
     detached               queries that outlast their connection
     generated_queries      server-written AQL, for `graph_search` and `vector_search`
     documents              find, update and delete without AQL; sequences
+    search                 the search box, compiled to AQL
     document_filters       the JSON filters of those, of vector searches and change feeds
     index_verifier         checks an index against its documents on every node
     search_index_status    what declared vector and full-text indexes cover, and their progress on every node

@@ -24,6 +24,7 @@ class Feature(Enum):
     """
 
     SEARCH_PATHS = "searches of nested attributes on other nodes", "0.7"
+    SEARCH = "the operation search", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
 
 

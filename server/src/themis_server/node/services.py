@@ -40,6 +40,7 @@ from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
+from themis_server.api.handlers.search import SearchHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transaction_queries import TransactionQueryHandlers
@@ -56,6 +57,7 @@ from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.service import DetachedQueries
+from themis_server.coordinator.documents.array_warning import ArrayWarnings
 from themis_server.coordinator.documents.runner import DocumentRunner
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.updater import DocumentUpdater
@@ -67,6 +69,7 @@ from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits
 from themis_server.coordinator.saved_queries import SavedQueryRunner
+from themis_server.coordinator.search.runner import SearchRunner
 from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.coordinator.spill_quota import SpillQuota
 from themis_server.coordinator.vector_search import VectorSearch
@@ -347,6 +350,11 @@ def build_services(components: Components) -> Services:
             DocumentRequestParser(aql.parser, rules),
             DocumentRunner(gateway, forwarder, cluster_queries, updater, clock, limits.batch_response_bytes_max),
             Sequences(gateway, updater, clock),
+        ),
+        SearchHandlers(
+            documents.parser,
+            SearchRunner(gateway, forwarder, ArrayWarnings(gateway, forwarder, clock)),
+            strict_json=limits.strict_json,
         ),
         TransactionQueryHandlers(gateway, aql, documents, rules, limits),
         GraphHandlers(

@@ -248,6 +248,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "prometheusWrite": _sample,
     "prometheusRead": lambda s: Request(QUESTION, f"namespace={s.namespace}", MESSAGE),
     "queryInTransaction": lambda s: Request({"statement": s.body(query=_SCAN).body}),
+    "search": lambda s: s.body(collection="vectors", query="", limit=1),
     "readDocuments": lambda s: s.body(op="find", collection="vectors", limit=1),
     "writeDocuments": lambda s: s.body(
         op="update", collection="vectors", key=f"n{next(_numbers)}", changes={"inc": {"n": 1}}, upsert=True

@@ -196,4 +196,5 @@ ADDITIONS: Final = {
         "vectorSearch/array_matching",
         "writeDocuments/array_matching",
     ],
+    "0.7": ["search"],
 }

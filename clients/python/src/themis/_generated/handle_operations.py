@@ -22,6 +22,9 @@ from themis._generated.models import (
     IndexType,
     IndexVerified,
     Model,
+    ReadLevel,
+    SearchOperator,
+    SearchResponse,
     SeriesFound,
     TimeUnit,
     VectorMatch,
@@ -39,6 +42,100 @@ __all__ = ["HandleOperations"]
 
 class HandleOperations(HandleMethods):
     """What takes one operation."""
+
+    def search(
+        self,
+        query: str,
+        *,
+        fields: dict[str, Any] | None = None,
+        analyzer: str | None = None,
+        operator: SearchOperator | None = None,
+        typos: bool | None = None,
+        prefix: bool | None = None,
+        synonyms: list[list[str]] | None = None,
+        stop_words: list[str] | Array | None = None,
+        filter: dict[str, Any] | None = None,
+        array_matching: ArrayMatching | None = None,
+        facets: list[str] | Array | None = None,
+        facet_limit: int | None = None,
+        highlight: bool | None = None,
+        vector: list[float] | Array | None = None,
+        vector_field: str | None = None,
+        vector_weight: float | None = None,
+        metric: VectorMetric | None = None,
+        candidates: int | None = None,
+        limit: int | None = None,
+        offset: int | None = None,
+        consistency: ReadLevel | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> SearchResponse:
+        """Search a collection for what a user typed.
+
+        Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
+        completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
+        runs as one AQL statement, which the response includes. It needs release 0.7.
+
+        Args:
+            query: What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are
+                excluded. A blank query matches every document that passes the filter.
+            fields: The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16.
+                Default: the attributes of the collection's full-text index, or else the string columns of its schema.
+            analyzer: The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else
+                `text_en`.
+            operator: Whether a match needs any word or all. Default: or.
+            typos: Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true.
+            prefix: Whether the last word may be incomplete, unless a space follows it. Default: true.
+            synonyms: Groups of equivalent words or phrases.
+            stop_words: Words of the query to ignore.
+            filter: The conditions, as for `find`. Default: all documents.
+            array_matching: How the filter matches arrays. Default: checked.
+            facets: The paths whose values to count among all matches. An array counts once for each distinct element.
+            facet_limit: The number of most frequent values of each facet. Default: 10.
+            highlight: Whether each hit has the fragments of its fields that match. Default: false.
+            vector: A vector to rank by similarity as well. With a blank query, it alone ranks.
+            vector_field: The path that has the vectors. Default: `embedding`.
+            vector_weight: The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
+            metric: The similarity metric. Default: cosine.
+            candidates: With `vector`, how many of the best documents of each ranking are matches. All pages of a search
+                need the same value. Default: 50, or `limit` if that is more.
+            limit: The size of the page. Default: 10.
+            offset: The number of hits before the page. Default: 0.
+            consistency: The read consistency level. Default: the `query_consistency` of the namespace.
+            max_lag_ms: With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: The query was cancelled.
+        """
+        return self._client.search(
+            query=query,
+            fields=fields,
+            analyzer=analyzer,
+            operator=operator,
+            typos=typos,
+            prefix=prefix,
+            synonyms=synonyms,
+            stop_words=stop_words,
+            filter=filter,
+            array_matching=array_matching,
+            facets=facets,
+            facet_limit=facet_limit,
+            highlight=highlight,
+            vector=vector,
+            vector_field=vector_field,
+            vector_weight=vector_weight,
+            metric=metric,
+            candidates=candidates,
+            limit=limit,
+            offset=offset,
+            consistency=consistency,
+            max_lag_ms=max_lag_ms,
+            collection=self.name,
+            namespace=self.namespace,
+            timeout=timeout,
+        )
 
     def create(
         self,

@@ -245,6 +245,10 @@ __all__ = [
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
+    "SearchMatch",
+    "SearchOperator",
+    "SearchRequest",
+    "SearchResponse",
     "SequenceValue",
     "SeriesFound",
     "SeriesToAppend",
@@ -314,6 +318,9 @@ and a path continues into arrays. `whole` compares an array as one value. `check
 but a find or count warns if `elements` would differ, and a write fails at a document that only `whole`
 selects.
 """
+
+SearchOperator: TypeAlias = Literal["or", "and"]
+"""Whether a match needs any word of the query, or all."""
 
 DocumentReadOp: TypeAlias = Literal["find", "find_one", "count", "translate"]
 """The kind of a read."""
@@ -679,6 +686,194 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     token: str | None = None
     """The token of its reservation, which the request releases."""
+
+
+class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A search by text, by a vector, or by both."""
+
+    collection: str
+    """The collection."""
+
+    query: str
+    """What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
+    blank query matches every document that passes the filter.
+    """
+
+    namespace: str | None = None
+    """The namespace. Default: `default`."""
+
+    fields: dict[str, Any] | None = None
+    """The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16. Default: the
+    attributes of the collection's full-text index, or else the string columns of its schema.
+    """
+
+    analyzer: str | None = None
+    """The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else `text_en`."""
+
+    operator: SearchOperator | None = None
+    """Whether a match needs any word or all. Default: or."""
+
+    typos: bool | None = None
+    """Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true."""
+
+    prefix: bool | None = None
+    """Whether the last word may be incomplete, unless a space follows it. Default: true."""
+
+    synonyms: list[list[str]] | None = None
+    """Groups of equivalent words or phrases."""
+
+    stop_words: list[str] | None = None
+    """Words of the query to ignore."""
+
+    filter: dict[str, Any] | None = None
+    """The conditions, as for `find`. Default: all documents."""
+
+    array_matching: ArrayMatching | None = None
+    """How the filter matches arrays. Default: checked."""
+
+    facets: list[str] | None = None
+    """The paths whose values to count among all matches. An array counts once for each distinct element."""
+
+    facet_limit: int | None = None
+    """The number of most frequent values of each facet. Default: 10."""
+
+    highlight: bool | None = None
+    """Whether each hit has the fragments of its fields that match. Default: false."""
+
+    vector: list[float] | None = None
+    """A vector to rank by similarity as well. With a blank query, it alone ranks."""
+
+    vector_field: str | None = None
+    """The path that has the vectors. Default: `embedding`."""
+
+    vector_weight: float | None = None
+    """The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."""
+
+    metric: VectorMetric | None = None
+    """The similarity metric. Default: cosine."""
+
+    candidates: int | None = None
+    """With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same
+    value. Default: 50, or `limit` if that is more.
+    """
+
+    limit: int | None = None
+    """The size of the page. Default: 10."""
+
+    offset: int | None = None
+    """The number of hits before the page. Default: 0."""
+
+    consistency: ReadLevel | None = None
+    """The read consistency level. Default: the `query_consistency` of the namespace."""
+
+    max_lag_ms: int | None = None
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+
+class SearchMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A document that a search found."""
+
+    document: dict[str, Any]
+    """The document, as `find` returns it."""
+
+    score: float
+    """Its relevance; higher is better. Scores of different searches are not comparable."""
+
+    highlights: dict[str, Any] | None = None
+    """With `highlight`: for each field that was searched, an array of fragments, which is empty if nothing in it
+    matches. They are HTML-escaped, with `<mark>` around the matches.
+    """
+
+
+class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
+
+    code: int
+    """Its number, as in the public table of AQL."""
+
+    message: str
+    """A human-readable message."""
+
+
+class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """How a query reaches its data."""
+
+    strategy: str
+    """`single_shard`: a key leads to the shard; a unique value or a constraint may add others. `namespace_local`: it
+    runs on the shard of a colocated namespace. `scatter_gather`: it accesses one collection in several shards.
+    `cross_shard_join`: it combines several reads, or follows edges, across shards.
+    """
+
+    shards: int
+    """The number of shards read or written."""
+
+    nodes: int
+    """The number of nodes that are asked for those shards."""
+
+    rounds: int | None = None
+    """The consecutive round trips to other nodes, without read barriers and replication; absent in a plan."""
+
+
+class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A query's execution statistics."""
+
+    writes_executed: int
+    """How many documents it wrote."""
+
+    writes_ignored: int
+    """How many writes it skipped, as its options allow."""
+
+    documents_scanned: int
+    """How many documents it read in scans."""
+
+    documents_looked_up: int
+    """How many documents it read by their keys."""
+
+    full_count: int | None = None
+    """The number of rows without the last LIMIT, if requested and there is one."""
+
+    execution_time_s: float
+    """Its execution time in seconds."""
+
+    memory_bytes_max: int
+    """Its peak memory in bytes, beyond that of an idle worker."""
+
+    from_cache: bool | None = None
+    """Whether the rows came from the result cache."""
+
+    writes_in_parts: bool | None = None
+    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
+
+    spilled_bytes: int | None = None
+    """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
+
+    routing: QueryRouting | None = None
+    """What it has contacted so far."""
+
+
+class SearchResponse(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """One page of a search."""
+
+    hits: list[SearchMatch]
+    """The page, best first."""
+
+    total: int
+    """The number of matches on all pages."""
+
+    facets: dict[str, Any] | None = None
+    """If requested: for each path, an array of objects with `value` and `count`, the most frequent first."""
+
+    aql: str
+    """The statement that ran."""
+
+    bind_vars: dict[str, Any]
+    """Its bind parameters."""
+
+    warnings: list[QueryWarning]
+    """The warnings of the statement."""
+
+    stats: QueryStats
+    """Its execution statistics."""
 
 
 class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1731,16 +1926,6 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
     """When it was saved last."""
 
 
-class QueryWarning(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A warning about a value that could not be computed and is null in the rows, or about a weaker guarantee."""
-
-    code: int
-    """Its number, as in the public table of AQL."""
-
-    message: str
-    """A human-readable message."""
-
-
 class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
     """The result of a saved query."""
 
@@ -2570,62 +2755,6 @@ class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields
 
     batch_size: int | None = None
     """The maximum number of rows per response. Default: unchanged."""
-
-
-class QueryRouting(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
-    """How a query reaches its data."""
-
-    strategy: str
-    """`single_shard`: a key leads to the shard; a unique value or a constraint may add others. `namespace_local`: it
-    runs on the shard of a colocated namespace. `scatter_gather`: it accesses one collection in several shards.
-    `cross_shard_join`: it combines several reads, or follows edges, across shards.
-    """
-
-    shards: int
-    """The number of shards read or written."""
-
-    nodes: int
-    """The number of nodes that are asked for those shards."""
-
-    rounds: int | None = None
-    """The consecutive round trips to other nodes, without read barriers and replication; absent in a plan."""
-
-
-class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
-    """A query's execution statistics."""
-
-    writes_executed: int
-    """How many documents it wrote."""
-
-    writes_ignored: int
-    """How many writes it skipped, as its options allow."""
-
-    documents_scanned: int
-    """How many documents it read in scans."""
-
-    documents_looked_up: int
-    """How many documents it read by their keys."""
-
-    full_count: int | None = None
-    """The number of rows without the last LIMIT, if requested and there is one."""
-
-    execution_time_s: float
-    """Its execution time in seconds."""
-
-    memory_bytes_max: int
-    """Its peak memory in bytes, beyond that of an idle worker."""
-
-    from_cache: bool | None = None
-    """Whether the rows came from the result cache."""
-
-    writes_in_parts: bool | None = None
-    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
-
-    spilled_bytes: int | None = None
-    """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
-
-    routing: QueryRouting | None = None
-    """What it has contacted so far."""
 
 
 class UnusedIndex(msgspec.Struct, kw_only=True, frozen=True, gc=False):

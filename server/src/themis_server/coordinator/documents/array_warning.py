@@ -46,9 +46,9 @@ class ArrayWarnings:
         self._used_until_s = LruCache[int, float](_TRACKED_MAX)
 
     async def after(
-        self, statement: DocumentStatement, request: QueryRequest, stats: Mapping[str, Any]
+        self, statement: DocumentStatement, request: QueryRequest, stats: Mapping[str, Any] | None
     ) -> list[dict[str, Any]]:
-        """Return the warnings for a statement that has run with these statistics."""
+        """Return the warnings for a statement that has run with these statistics; without any, from a small sample."""
         paths = sorted({tuple(leaf.names) for leaf in leaves(statement.checked)})
         key, began_s = hash((statement.collection, *paths)), self._now_s()
         if not paths or (self._used_until_s.get(key) or began_s) > began_s + _BURST * _INTERVAL_S:
@@ -76,7 +76,7 @@ class ArrayWarnings:
         self,
         statement: DocumentStatement,
         request: QueryRequest,
-        stats: Mapping[str, Any],
+        stats: Mapping[str, Any] | None,
         paths: Sequence[Sequence[str]],
     ) -> tuple[str, str] | None:
         """Return the ID of a document that only one meaning selects, and the path of an array in it."""
@@ -84,8 +84,11 @@ class ArrayWarnings:
         if whole == elements:
             return None
         params = BindParameters({"@collection": statement.collection.collection})
-        keeps_plan = stats["documents_scanned"] or self._keeps_indexes(statement.collection, request, paths)
-        if keeps_plan and stats["execution_time_s"] < _RUNTIME_S / 2:
+        if stats is None:
+            candidates = f" LIMIT {_MATCHES_MIN}"
+        elif stats["execution_time_s"] < _RUNTIME_S / 2 and (
+            stats["documents_scanned"] or self._keeps_indexes(statement.collection, request, paths)
+        ):
             either = [Junction("||", pair) for pair in zip(whole, elements, strict=True)]
             candidates = filter_clauses(either, params)
             if statement.rows_max is not None:

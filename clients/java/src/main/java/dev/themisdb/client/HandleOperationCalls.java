@@ -8,6 +8,7 @@ import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
 import dev.themisdb.client.generated.GraphPathList;
 import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.SearchResponse;
 import dev.themisdb.client.generated.VectorMatch;
 import dev.themisdb.client.generated.VectorMatches;
 import java.util.List;
@@ -16,6 +17,91 @@ import java.util.List;
 abstract class HandleOperationCalls extends HandleSeriesCalls {
 
   HandleOperationCalls() {}
+
+  /**
+   * Searches a collection for what a user typed.
+   *
+   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
+   *     and {@code -words} that are excluded. A blank query matches every document that passes the
+   *     filter
+   * @return one page of a search
+   */
+  public SearchResponse search(String query) {
+    return search(query, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Searches a collection for what a user typed.
+   *
+   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
+   *     and {@code -words} that are excluded. A blank query matches every document that passes the
+   *     filter
+   * @param options the call options
+   * @return one page of a search
+   */
+  public SearchResponse search(String query, CallOptions options) {
+    return search(query, SearchOptions.DEFAULT, options);
+  }
+
+  /**
+   * Searches a collection for what a user typed.
+   *
+   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
+   *     and {@code -words} that are excluded. A blank query matches every document that passes the
+   *     filter
+   * @param arguments the optional arguments
+   * @return one page of a search
+   */
+  public SearchResponse search(String query, SearchOptions arguments) {
+    return search(query, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Searches a collection for what a user typed.
+   *
+   * <p>Returns one page of the best matches, their total, and optionally facets and highlights. It
+   * tolerates typos, and completes the last word. With {@code vector}, the ranking by text and the
+   * ranking by similarity are fused. The search runs as one AQL statement, which the response
+   * includes. It needs release 0.7.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   *
+   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
+   *     and {@code -words} that are excluded. A blank query matches every document that passes the
+   *     filter
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return one page of a search
+   */
+  public SearchResponse search(String query, SearchOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.SEARCH, options.within(namespace()));
+    request.member("collection", name(), RequestBuilder.NAME);
+    request.member("query", query, null);
+    request.member("fields", arguments.fields(), null);
+    request.member("analyzer", arguments.analyzer(), null);
+    request.member("operator", arguments.operator(), null);
+    request.member("typos", arguments.typos(), null);
+    request.member("prefix", arguments.prefix(), null);
+    request.member("synonyms", arguments.synonyms(), null);
+    request.member("stop_words", arguments.stopWords(), null);
+    request.member("filter", arguments.filter(), null);
+    request.member("array_matching", arguments.arrayMatching(), null);
+    request.member("facets", arguments.facets(), null);
+    request.member("facet_limit", arguments.facetLimit(), null);
+    request.member("highlight", arguments.highlight(), null);
+    request.member("vector", arguments.vector(), null);
+    request.member("vector_field", arguments.vectorField(), null);
+    request.member("vector_weight", arguments.vectorWeight(), null);
+    request.member("metric", arguments.metric(), null);
+    request.member("candidates", arguments.candidates(), null);
+    request.member("limit", arguments.limit(), null);
+    request.member("offset", arguments.offset(), null);
+    request.member("consistency", arguments.consistency(), null);
+    request.member("max_lag_ms", RequestBuilder.millis(arguments.maxLag()), null);
+    request.namespace();
+    return run(() -> request.send(core(), SearchResponse.class));
+  }
 
   /**
    * Finds the entities reachable from an entity.

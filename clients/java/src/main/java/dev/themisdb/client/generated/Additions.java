@@ -194,7 +194,8 @@ public final class Additions {
           Map.entry("startImport/options/staged", "0.6"),
           Map.entry("streamChanges?array_matching", "0.6"),
           Map.entry("vectorSearch/array_matching", "0.6"),
-          Map.entry("writeDocuments/array_matching", "0.6"));
+          Map.entry("writeDocuments/array_matching", "0.6"),
+          Map.entry("search", "0.7"));
 
   private Additions() {}
 }

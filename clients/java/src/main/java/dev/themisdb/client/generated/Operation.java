@@ -148,6 +148,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Search a collection for what a user typed. */
+  SEARCH(
+      "search",
+      "POST",
+      "/documents/search",
+      List.of(),
+      List.of(),
+      List.of("Themis-Session"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Update a document, or update or delete those that match a filter. */
   WRITE_DOCUMENTS(
       "writeDocuments",

@@ -1,0 +1,75 @@
+"""A search with its options, and the paths in it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any, Final, Literal, NamedTuple
+
+from themis_server.coordinator.documents.statements import Selection
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.paths import AttributePath, PathStep
+
+Metric = Literal["cosine", "dot", "l2"]
+
+FIELDS_MAX: Final = 16
+CANDIDATES: Final = 50
+"""The fewest documents taken from each ranking by default: the best combined result may be at the top of neither."""
+
+_STEPS_MAX: Final = 16
+_PART: Final = re.compile(r"([^\[\]]+)((?:\[(?:\*|[0-9]{1,9})\])*)")
+
+
+class TextField(NamedTuple):
+    """A path to search, under the name by which the caller knows it."""
+
+    name: str
+    path: AttributePath
+    weight: float = 1
+
+
+class VectorRanking(NamedTuple):
+    """The ranking by similarity."""
+
+    target: Sequence[float]
+    path: AttributePath
+    metric: Metric
+    weight: float
+    candidates: int
+    """How many documents it takes from each ranking. It does not depend on the offset, so pages fit together."""
+
+
+class Search(NamedTuple):
+    """What to find, and what to return of it."""
+
+    selection: Selection
+    query: str
+    fields: Sequence[TextField]
+    """Empty for the collection's defaults."""
+    options: Mapping[str, Any]
+    """Those of `MATCH_TEXT`, except the weights."""
+    vector: VectorRanking | None
+    facets: Mapping[str, AttributePath]
+    facet_limit: int
+    highlight: bool
+    offset: int
+    limit: int
+
+    @property
+    def has_text(self) -> bool:
+        """Whether the query is more than blank."""
+        return bool(self.query.strip())
+
+
+def parse_path(text: str, pointer: str) -> AttributePath:
+    """Split a path such as `reviews[*].text`; raises invalid_body."""
+    steps: list[PathStep] = []
+    for part in text.split(".", _STEPS_MAX):
+        if (found := _PART.fullmatch(part)) is None:
+            detail = f"{text[:100]!r} is not a path: write it like title, meta.title or reviews[*].text"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+        steps += [found[1], *[None if one == "*" else int(one) for one in re.findall(r"\*|[0-9]+", found[2])]]
+    if len(steps) > _STEPS_MAX:
+        detail = f"{text[:100]!r} has more than {_STEPS_MAX} steps: name a shorter path"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+    return tuple(steps)
