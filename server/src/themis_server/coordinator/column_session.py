@@ -19,11 +19,19 @@ from themis_server.worker.column_messages import (
 class ColumnSession:
     """Serves a worker's requests about column files, and tracks its build. Event loop only."""
 
-    def __init__(self, registry: DerivedFileRegistry, shards: Callable[[], ShardInstalls], *, may_build: bool) -> None:
+    def __init__(
+        self,
+        registry: DerivedFileRegistry,
+        shards: Callable[[], ShardInstalls],
+        *,
+        may_build: bool,
+        is_fragment: bool = False,
+    ) -> None:
         """`shards` are those of the snapshot. `may_build`: whether a build may cost more than a scan."""
         self._registry = registry
         self._shards = shards
-        self._may_build = may_build
+        self._may_build = may_build or is_fragment
+        self._is_fragment = is_fragment
         self.marks: WatchMarks = {}
         """The positions of the write watches before the snapshot was opened."""
         self.wants_build = False
@@ -57,7 +65,7 @@ class ColumnSession:
     async def _start_watches(self) -> None:
         while self._searches:
             search = self._searches.pop()
-            self._registry.record_search(search.collection, search.names, self._shards())
+            self._registry.record_search(search.collection, search.names, self._shards(), is_fragment=self._is_fragment)
         while self._collections:
             await self._registry.watch_if_large(self._collections.pop(), self._shards())
 

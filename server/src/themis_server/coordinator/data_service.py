@@ -157,7 +157,7 @@ class QueryDataService:
         routing, placements = services.gateway.routing, reads.placements()
         self._is_fragment = bool(request.fragment_shards)
         self.columns = ColumnSession(
-            services.columns, reads.snapshot_key, may_build=request.is_index_build or self._is_fragment
+            services.columns, reads.snapshot_key, may_build=request.is_index_build, is_fragment=self._is_fragment
         )
         self.shards = request.fragment_shards or tuple([place.group for place in placements])
         """The Raft groups of the shards that it reads: all, that of its `slot`, or those of a fragment."""

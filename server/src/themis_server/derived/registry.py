@@ -181,9 +181,14 @@ class DerivedFileRegistry:
         if self._bytes_max and self._may_fit(key, names, _VALUES_MAX):
             self._request(self._get_valid(key, shards) or self._add(key, shards), names)
 
-    def record_search(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
-        """Record that a search filters or groups by some attributes."""
-        if self._count(self._key(collection, shards)) >= _SEARCHED_ROWS_MIN:
+    def record_search(
+        self, collection: int, names: Sequence[str], shards: ShardInstalls, *, is_fragment: bool = False
+    ) -> None:
+        """Record that a search filters or groups by some attributes.
+
+        A fragment asks for a file at any size: it may have few rows of a large collection, and facets need all files.
+        """
+        if is_fragment or self._count(self._key(collection, shards)) >= _SEARCHED_ROWS_MIN:
             self.record_scan(collection, names, shards)
 
     def is_small(self, collection: int, shards: ShardInstalls) -> bool:

@@ -25,6 +25,7 @@ from themis_server.query.routing import PredictedRouting, ShardedStore, targets_
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.scatter.searches import TASK_TEXT, ClusterSearch, run_task
+from themis_server.query.scatter.selection import compile_predicate
 from themis_server.query.scatter.short_reads import may_be_short, short_or_split
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
@@ -100,7 +101,10 @@ def execute_query(
     run = _new_run(statement, store, now_ms, random, spill)
     if statement.is_fragment and statement.text == TASK_TEXT:
         assert isinstance(store, ProbingStore)
-        return QueryExecution(run_task(store, statement.params), run, run.stats, changes_data=False)
+        compiled = partial(compile_predicate, namespace=store.namespace)
+        return QueryExecution(
+            run_task(store, statement.params, run.stats, compiled), run, run.stats, changes_data=False
+        )
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
@@ -204,16 +208,14 @@ def explain(
 
 def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, spill: SpillSpace | None) -> Run:
     statistics = store.statistics if isinstance(store, StatisticsSource) else None
+    search = None
     if statement.scatters:
         assert isinstance(store, ProbingStore)
         room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
-        search = (
-            ClusterSearch(store, has_old_nodes=statement.has_old_nodes)
-            if store.fragment_count > 1 and not statement.is_snapshot
-            else None
-        )
+        if store.fragment_count > 1 and not statement.is_snapshot:
+            search = ClusterSearch(store, has_old_nodes=statement.has_old_nodes)
         store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES), search=search)
-    return Run(
+    run = Run(
         store,
         now_ms=now_ms,
         random=random,
@@ -222,6 +224,9 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
         spill=spill,
         statistics=statistics,
     )
+    if search is not None:
+        search.stats = run.stats
+    return run
 
 
 def _explainer(

@@ -448,7 +448,7 @@ class Store(Protocol):
     def fulltext_columns(
         self, collection: Collection, query: TextQuery, names: Sequence[str]
     ) -> Iterator[ColumnBatch] | None:
-        """Return some attributes of exactly the entities that match, in scan order, without reading them.
+        """Return some attributes of exactly the entities that match, in any order, without reading them.
 
         `scanned` is the number of matches in a batch. Returns None if that needs a file that does not exist.
         """

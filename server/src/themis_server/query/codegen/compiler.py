@@ -172,7 +172,7 @@ def generate_source(
         return function.name
 
     write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes, checks=checks)
-    write.reads_ahead = scatters and count is not None
+    write.scatters, write.reads_ahead = scatters, scatters and count is not None
     if scatters and profiler is None:  # the row counts would miss what other nodes drop
         write.pushdowns = plan_pushdowns(block)
     write.program.line(f"return {write_block(block, True)}()")

@@ -104,6 +104,8 @@ class ExpressionWriter:
         """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
         self.pushdowns: dict[int, Pushdown] = {}
         """What the probes of each scan carry, by its `id()`."""
+        self.scatters = False
+        """Whether indexes are read on other nodes."""
         self.reads_ahead = False
         """Whether loops batch their probes."""
         self.is_speculative = False

@@ -13,6 +13,8 @@ from themis_server.query.optimizer.fulltext_search import decided_filters
 from themis_server.query.optimizer.search_predicates import path_predicates
 from themis_server.query.optimizer.searches import SearchSite
 from themis_server.query.planner.steps import Collect, Filter, KnnSearch, Parameter, Scan, Variable
+from themis_server.query.scatter.pushdown import predicate_pushdown
+from themis_server.query.scatter.search_predicates import PortablePredicate
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -57,9 +59,11 @@ def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
     for keys, condition in path_predicates(site, value, path_label(scan.knn.attribute) if scan.knn else ""):
         blocks.read(condition, in_loop=False)
         path = ", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in keys])
-        found += (
-            f"({write.once(f'search_path({path})')}, {write.outline(partial(write.truth, condition), parameter)}), "
-        )
+        test = write.outline(partial(write.truth, condition), parameter)
+        if write.scatters and (sent := predicate_pushdown(condition, value)) is not None:
+            values = ", ".join(map(write.value, sent.values))
+            test = f"{write.constant(PortablePredicate)}({test}, {write.constant(sent.text)}, [{values}])"
+        found += f"({write.once(f'search_path({path})')}, {test}), "
     return found
 
 

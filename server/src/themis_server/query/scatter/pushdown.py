@@ -100,6 +100,15 @@ def _pushdown(scan: Scan, following: Sequence[Step]) -> Pushdown | None:
     return Pushdown(f"FOR {name} IN @@c {' '.join(clauses)} RETURN {name}._key", translator.values, stops_after)
 
 
+def predicate_pushdown(condition: Node, value: Variable) -> Pushdown | None:
+    """Return a condition on a variable as the query of a `PortablePredicate`; None if it cannot travel."""
+    if not _is_portable(Filter(condition=condition)):
+        return None
+    translator = _Translator(value)
+    text = f"FOR {translator.text(value)} IN @values FILTER {translator.text(condition)} RETURN true"
+    return Pushdown(text, translator.values, None)
+
+
 def _is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool:
     """Whether the conditions drop next to nothing of an index range."""
     return not conditions or is_exact(within, conditions, scan)

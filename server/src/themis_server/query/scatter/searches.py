@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from itertools import chain
+from itertools import chain, repeat
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -17,12 +17,15 @@ from msgspec.structs import replace
 
 from themis_server.indexes.fulltext.analyzers import index_terms, strings_in
 from themis_server.indexes.paths import PathReader, is_plain
+from themis_server.query.run import Stats
 from themis_server.query.scatter.probes import ProbingStore
+from themis_server.query.scatter.search_predicates import SentPredicate, sent
 from themis_server.query.store import (
     AllOf,
     AnyOf,
     Collection,
     ColumnBatch,
+    Predicate,
     SearchFilter,
     Store,
     TermMatch,
@@ -59,8 +62,9 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
     vector: tuple[str, Sequence[float], str, float] | None = None
     wanted: int | None = None
     uuids: Sequence[bytes] | None = None
-    counts_hits: bool = False
-    """Whether only the number of the hits of `text` is needed."""
+    predicates: Sequence[SentPredicate] = ()
+    columns: Sequence[str] | None = None
+    """If set, only these attributes of the hits of `text` are needed."""
 
 
 class _Hit(NamedTuple):
@@ -75,11 +79,13 @@ class _Row(msgspec.Struct, frozen=True, omit_defaults=True):
     counts: Sequence[int] = ()
     """Documents, tokens, and the document frequency of each term."""
     hits: Sequence[_Hit] = ()
+    groups: Sequence[tuple[int, Sequence[Any]]] = ()
+    """The values of the task's columns, each with the number of hits that have them."""
     horizon: float | None = None
     """Set if the node stopped early: it has no further hit with this score or a better one."""
 
 
-_decode_rows: Final = msgspec.json.Decoder(list[_Row]).decode
+_decode_rows: Final = exact_json.decoder(list[_Row])
 
 
 class ClusterStatistics:
@@ -112,11 +118,17 @@ class ClusterSearch:
     def __init__(self, store: ProbingStore, *, has_old_nodes: bool = False) -> None:
         """`has_old_nodes`: whether some may run release 0.6, which neither follows paths nor counts hits."""
         self._store = store
+        self.stats = Stats()
+        """Counts the documents that other nodes read and reject."""
         self._has_old_nodes = has_old_nodes
         self._statistics: dict[tuple[int, str, str], ClusterStatistics] = {}
 
     def _run(self, task: _Task) -> list[_Row]:
-        return [row for batch in self._store.gather_task(exact_json.encode(task)) for row in _decode_rows(batch.rows)]
+        rows = []
+        for batch in self._store.gather_task(exact_json.encode(task)):
+            rows += _decode_rows(batch.rows)
+            self.stats.documents_looked_up += batch.documents_looked_up
+        return rows
 
     def _can_search(self, collection: Collection, names: Iterable[str]) -> bool:
         return slot_of(collection.id) is None and (not self._has_old_nodes or all(map(is_plain, names)))
@@ -140,7 +152,7 @@ class ClusterSearch:
         weights: Sequence[TermWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
-        """Implement `Store.fulltext_search`. Predicates are code, and stay with the coordinator's filters."""
+        """Implement `Store.fulltext_search`."""
         if not self._can_search(collection, _attributes(query)):
             return None
         weighted = []
@@ -154,29 +166,29 @@ class ClusterSearch:
                 weighted.append(weight._replace(totals=(statistics.document_count, statistics.token_count, frequency)))
         wanted = None if formula is None else _FIRST_HITS
         return self._search(
-            _Task(collection, text=_plain(query), formula=formula, weights=weighted, wanted=wanted, uuids=where.uuids)
+            _Task(collection, text=_plain(query), formula=formula, weights=weighted, wanted=wanted), where
         )
 
     def fulltext_columns(
         self, collection: Collection, query: TextQuery, names: Sequence[str]
     ) -> Iterator[ColumnBatch] | None:
-        """Implement `Store.fulltext_columns` for counts. Facets are computed in fragments."""
-        if names or self._has_old_nodes or not self._can_search(collection, ()):
+        """Implement `Store.fulltext_columns`."""
+        if self._has_old_nodes or not self._can_search(collection, ()):
             return None
-        rows = self._run(_Task(collection, text=_plain(query), counts_hits=True))
-        return iter([ColumnBatch(sum(row.counts), []) for row in rows]) if all(row.has_index for row in rows) else None
+        rows = self._run(_Task(collection, text=_plain(query), columns=names))
+        return (_expanded(row.groups, len(names)) for row in rows) if all(row.has_index for row in rows) else None
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.vector_search`."""
         if not self._can_search(collection, [query.attribute]):
             return None
         vector = query.attribute, query.target, query.metric, query.recall
-        return self._search(_Task(collection, vector=vector, wanted=max(query.limit, 1), uuids=query.uuids))
+        return self._search(_Task(collection, vector=vector, wanted=max(query.limit, 1)), query.where)
 
-    def _search(self, task: _Task) -> Iterator[Iterable[Pair]] | None:
-        if len(task.uuids or ()) > _UUIDS_MAX:
+    def _search(self, task: _Task, where: SearchFilter) -> Iterator[Iterable[Pair]] | None:
+        if len(where.uuids or ()) > _UUIDS_MAX:
             return None
-        rows = self._run(task)
+        rows = self._run(task := replace(task, uuids=where.uuids, predicates=list(sent(where.predicates))))
         return self._batches(task, rows) if all(row.has_index for row in rows) else None
 
     def _batches(self, task: _Task, rows: list[_Row]) -> Iterator[Iterable[Pair]]:
@@ -218,38 +230,65 @@ def _text_query(plain: list[Any]) -> TextQuery:
     return (AllOf if plain[0] else AnyOf)(list(map(_text_query, plain[1])))
 
 
-def run_task(store: ProbingStore, params: Mapping[str, Any]) -> Iterator[Any]:
+def run_task(
+    store: ProbingStore, params: Mapping[str, Any], stats: Stats, compiled: Callable[[SentPredicate], Predicate]
+) -> Iterator[Any]:
     """Yield the rows of a task for the shards of one node."""
     task = msgspec.convert(exact_json.rounded(params), _Task)
     if task.terms is not None:
         yield _Row(counts=_local_counts(store, task.collection, task.terms))
         return
-    if task.counts_hits:
-        counted = store.fulltext_columns(task.collection, _text_query(task.text), ())
-        yield _Row(has_index=False) if counted is None else _Row(counts=[batch.scanned for batch in counted])
+    if task.columns is not None:
+        columns = store.fulltext_columns(task.collection, _text_query(task.text), task.columns)
+        yield from [_Row(has_index=False)] if columns is None else (_Row(groups=_grouped(one)) for one in columns)
         return
+    where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids)
     if task.vector is not None:
         attribute, target, metric, recall = task.vector
-        near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, uuids=task.uuids)
+        near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, where.predicates, where.uuids)
         batches, score = store.vector_search(task.collection, near), nearness_of(attribute, target, metric)
     else:
-        where = SearchFilter(uuids=task.uuids)
         batches = store.fulltext_search(task.collection, _text_query(task.text), task.formula, task.weights, where)
         score = partial(_relevance, task.formula, task.weights)
     if batches is None:
         yield _Row(has_index=False)
         return
-    sent, room, horizon = 0, _DOCUMENT_BYTES_MAX, -WORST
+    count, room, horizon = 0, _DOCUMENT_BYTES_MAX, -WORST
     for batch in batches:
-        for page in paged(batch):
+        for page in paged(_passing(batch, where, stats)):
             room -= bytes_of(page)
             owned = zip(store.owners(task.collection, [uuid for uuid, _ in page]), page, strict=True)
             hits = [_Hit(shard, uuid, score(stored), stored if room > 0 else b"") for shard, (uuid, stored) in owned]
-            sent, horizon = sent + len(hits), min(horizon, *[hit.score for hit in hits])
+            count, horizon = count + len(hits), min(horizon, *[hit.score for hit in hits])
             yield _Row(hits=hits)
-        if task.wanted is not None and sent >= task.wanted:
+        if task.wanted is not None and count >= task.wanted:
             yield _Row(horizon=horizon)
             return
+
+
+def _passing(pairs: Iterable[Pair], where: SearchFilter, stats: Stats) -> Iterator[Pair]:
+    """Drop the documents that fail a predicate, which a row mask may let through."""
+    reader = PathReader(where.names)
+    for pair in pairs:
+        values = dict(zip(where.names, reader.row(pair[1]), strict=True)) if where.predicates else {}
+        if all(test(values[name]) for name, test in where.predicates):
+            yield pair
+        else:
+            stats.documents_looked_up += 1
+
+
+def _grouped(batch: ColumnBatch) -> list[tuple[int, Sequence[Any]]]:
+    """Count the repeated rows of a batch. A column file gives one object for all occurrences of a value."""
+    if not batch.columns:
+        return [(batch.scanned, ())]
+    identities = list(zip(*[map(id, column) for column in batch.columns], strict=True))
+    values = dict(zip(identities, zip(*batch.columns, strict=True), strict=True))
+    return [(count, values[identity]) for identity, count in Counter(identities).items()]
+
+
+def _expanded(groups: Sequence[tuple[int, Sequence[Any]]], width: int) -> ColumnBatch:
+    columns = [list(chain.from_iterable([repeat(row[at], count) for count, row in groups])) for at in range(width)]
+    return ColumnBatch(sum([count for count, _ in groups]), columns)
 
 
 def _local_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:

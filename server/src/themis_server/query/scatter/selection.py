@@ -1,4 +1,4 @@
-"""Evaluates the `Selection` of a probe over the documents that its index has found."""
+"""Evaluates the filters that another node has pushed down: the `Selection` of a probe, or a search's predicate."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ from themis_server.query.optimizer import READ_USED_ATTRIBUTES
 from themis_server.query.planning import Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
-from themis_server.query.store import Collection, Store
+from themis_server.query.scatter.search_predicates import SentPredicate
+from themis_server.query.store import Collection, Predicate, Store
 from themis_server.storage import exact_json
 from themis_server.storage.pages import Pair
 
@@ -59,3 +60,13 @@ def select(selection: Selection, pairs: Sequence[Pair], on_planned: Callable[[],
     if run.mismatch is not None:  # IN_RANGE does not warn of it
         raise NeedsWorker
     return [DocumentReader.key(uuid, stored) in selected for uuid, stored in pairs]
+
+
+def compile_predicate(sent: SentPredicate, namespace: str) -> Predicate:
+    """Return the test of a value. Like every predicate of a row mask, it neither warns nor fails."""
+    params = {f"p{at}": value for at, value in enumerate(_decode_params(sent.values.encode()))}
+    run = Run(cast(Store, _Candidates(namespace, ())), now_ms=0, random=_UNUSED_RANDOM)
+    program = plan_query(
+        Statement(sent.text, {**params, "values": [None]}, rules=_RULES, is_from_plan=True), run
+    ).program
+    return lambda value: any(program(run, {**params, "values": [value]}))

@@ -1,0 +1,40 @@
+"""The predicates of a search's row mask on their way to other nodes, where `selection` compiles them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any, Final, NamedTuple
+
+from themis_server.query.store import Predicate
+from themis_server.storage import exact_json
+
+_VALUES_BYTES_MAX: Final = 256 << 10
+"""A predicate with larger values would make a task too large, and stays with the coordinator."""
+
+
+class PortablePredicate(NamedTuple):
+    """A `Predicate` with a query that gives the same verdict on each of `@values`, and that query's `p0`, `p1`..."""
+
+    test: Predicate
+    text: str
+    values: Sequence[Any]
+
+    def __call__(self, value: Any) -> Any:
+        """Test a value."""
+        return self.test(value)
+
+
+class SentPredicate(NamedTuple):
+    """A predicate in a task."""
+
+    path: str
+    text: str
+    values: str
+    """As JSON, so that numbers keep their digits."""
+
+
+def sent(predicates: Iterable[tuple[str, Predicate]]) -> Iterator[SentPredicate]:
+    """Yield those predicates that can travel."""
+    for path, one in predicates:
+        if isinstance(one, PortablePredicate) and len(values := exact_json.encode(one.values)) <= _VALUES_BYTES_MAX:
+            yield SentPredicate(path, one.text, values.decode())
