@@ -755,6 +755,36 @@ class FloatParser:
     def parse(self, text: str, /) -> float:
         """Return a float, or what `otherwise` makes of any other text."""
 
+class LevenshteinAutomaton:
+    """Accepts the terms within some edits of a word. Swapping two adjacent characters is one edit."""
+
+    def __new__(cls, word: str, edits: int, is_prefix: bool) -> LevenshteinAutomaton:
+        """With `is_prefix`, any characters may follow. Raises `ValueError` for more than two edits."""
+    def count(self, terms: list[str], /) -> int:
+        """Return how many of some terms it accepts."""
+
+class TermDictionary:
+    """A finite state transducer that maps terms to their ordinals in sorted order."""
+
+    def __new__(cls, stored: bytes | memoryview) -> TermDictionary:
+        """Use a result of `build` or `merge` without copying it. Raises `ValueError` if it is none."""
+    def __len__(self) -> int: ...
+    @staticmethod
+    def build(terms: list[str]) -> tuple[bytes, bytes]:
+        """Return the dictionary of distinct terms, and the ordinal of each in four bytes."""
+    @staticmethod
+    def merge(parts: list[tuple[TermDictionary, bytes]]) -> tuple[bytes, list[bytes]]:
+        """Return the dictionary of the terms whose byte is not 0 in some part, and the new ordinals of each part.
+
+        A term that is left out gets the ordinal of the next one.
+        """
+    def find(self, term: str, /) -> int | None:
+        """Return the ordinal of a term."""
+    def prefix_range(self, prefix: str, /) -> tuple[int, int]:
+        """Return the first ordinal of the terms with a prefix, and their end."""
+    def accepted(self, automaton: LevenshteinAutomaton, /) -> bytes:
+        """Return the ascending ordinals of the terms that an automaton accepts, in four bytes each."""
+
 def is_ordinary_document(text: bytes, depth_max: int) -> bool:
     """Whether a text is certainly a JSON object without reserved attributes, huge numbers or deeper nesting.
 

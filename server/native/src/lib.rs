@@ -3,6 +3,7 @@
 //! - `raft`: a binding to the Raft core of tikv/raft-rs.
 //! - `json`: reads attributes of stored documents and writes result rows and index entries, without building objects.
 //! - `rows`: sorts, groups and deduplicates a query's rows in packed form.
+//! - `terms`: the term dictionary of a full-text index, and fuzzy matching.
 //! - `vector`: distance kernels and top-k ranking.
 //!
 //! The Python API is documented in themis_native.pyi.
@@ -11,6 +12,7 @@ mod json;
 mod objects;
 mod raft;
 mod rows;
+mod terms;
 mod vector;
 
 use pyo3::prelude::*;
@@ -26,6 +28,8 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<rows::KeySet>()?;
     module.add_class::<rows::Merge>()?;
     module.add_class::<rows::RunBuilder>()?;
+    module.add_class::<terms::LevenshteinAutomaton>()?;
+    module.add_class::<terms::TermDictionary>()?;
     module.add_class::<vector::Matrix>()?;
     module.add_class::<vector::Measure>()?;
     module.add_class::<vector::Ranking>()?;

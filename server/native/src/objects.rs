@@ -1,6 +1,7 @@
 //! Constructors of Python objects that raise MemoryError where PyO3 would panic: a query may hit its memory limit.
 
-use pyo3::exceptions::PyMemoryError;
+use pyo3::buffer::{Element, PyBuffer};
+use pyo3::exceptions::{PyMemoryError, PyValueError};
 use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict, PyList, PyString, PyTuple};
@@ -89,4 +90,14 @@ pub fn bytes(py: Python<'_>, value: &[u8]) -> PyResult<Py<PyAny>> {
         Ok(())
     };
     Ok(PyBytes::new_with(py, value.len(), fill)?.into_any().unbind())
+}
+
+/// Borrow an array's elements. They must be read before Python runs again.
+pub fn elements<'a, T: Element>(_py: Python<'a>, buffer: &'a PyBuffer<T>) -> PyResult<&'a [T]> {
+    let items = buffer
+        .as_slice_ptr()
+        .ok_or_else(|| PyValueError::new_err("an array must be contiguous"))?;
+    // SAFETY: the buffer keeps its memory alive, with the right type and alignment. It is not written meanwhile: this
+    // thread holds the GIL, and the arrays map immutable files or belong to one search.
+    Ok(unsafe { items.as_ref() })
 }

@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from functools import cache
 from pathlib import Path
 from random import Random
 from string import ascii_lowercase
@@ -31,7 +32,7 @@ from server.tests.integration.test_first_start import exposed
 from server.tests.process import SERVER, Fleet, Node, wait_for
 from server.tests.uploads import ended, sent
 from themis import Conflict, ThemisClient, TlsOptions
-from themis_server.indexes.fulltext.inverted_index import term_digest
+from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.security.certificates import issue_node, load_ca
 from themis_server.security.master_keys import create_key_file
 from themis_server.security.private_files import write_private
@@ -87,10 +88,17 @@ main(sys.argv[2:])
 """
 
 
+@cache
+def in_term_dictionary(word: str) -> list[bytes]:
+    """Return the states for the middle of a long word, which it shares with no other word."""
+    states = TermDictionary.build([word])[0][16:-20]  # without header and footer
+    return [states[6:-4]] if len(word) >= 20 else []
+
+
 def forms_of(marker: str | list[int]) -> list[bytes]:
     """Return a marker as text, and as a full-text index or an array of numbers holds it; and each of those in hex."""
     if isinstance(marker, str):
-        forms = [marker.encode(), term_digest(marker)]
+        forms = [marker.encode(), *in_term_dictionary(marker)]
     else:
         forms = [json.dumps(marker, separators=(",", ":")).encode()]
         forms += [np.array(marker, kind).tobytes() for kind in ("<f4", ">f4", "<f8", "i1")]

@@ -8,7 +8,7 @@ use pyo3::types::PyBytes;
 
 use super::measure::{parse, Metric};
 use super::quantized::{self, LENGTHS};
-use super::{numbers_in, reserve, with_room, Measure, PreFilter, Ranking};
+use super::{reserve, with_room, Measure, PreFilter, Ranking};
 use crate::objects;
 
 /// The error of quantization for each dimension, relative to the greatest possible score.
@@ -68,8 +68,11 @@ impl Matrix {
         count_max: usize,
     ) -> PyResult<Option<Py<PyAny>>> {
         let (py, matrix, query) = (this.py(), this.get(), measure.get());
-        let (lengths, scales) = (numbers_in(py, &matrix.lengths)?, numbers_in(py, &matrix.scales)?);
-        let (highs, count, dimension) = (numbers_in(py, &matrix.highs)?, lengths.len(), query.to.len());
+        let (lengths, scales) = (
+            objects::elements(py, &matrix.lengths)?,
+            objects::elements(py, &matrix.scales)?,
+        );
+        let (highs, count, dimension) = (objects::elements(py, &matrix.highs)?, lengths.len(), query.to.len());
         let spans = spans.unwrap_or_else(|| vec![(0, count)]);
         if count.checked_mul(dimension) != Some(highs.len())
             || prefilter.is_some_and(|prefilter| prefilter.count != count)
@@ -102,9 +105,12 @@ impl Matrix {
     /// Return the precise score of a vector that `rank` has bounded with the same measure.
     pub fn refine(&self, py: Python<'_>, measure: &Measure, place: usize) -> PyResult<f64> {
         let numbers = place * measure.to.len()..(place + 1) * measure.to.len();
-        let (highs, lows) = (numbers_in(py, &self.highs)?, numbers_in(py, &self.lows)?);
+        let (highs, lows) = (objects::elements(py, &self.highs)?, objects::elements(py, &self.lows)?);
         let product = quantized::product(&highs[numbers.clone()], &lows[numbers], &measure.to);
-        let (scales, lengths) = (numbers_in(py, &self.scales)?, numbers_in(py, &self.lengths)?);
+        let (scales, lengths) = (
+            objects::elements(py, &self.scales)?,
+            objects::elements(py, &self.lengths)?,
+        );
         Ok(score(measure, product, scales[place], lengths[place]))
     }
 }

@@ -5,7 +5,7 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 
-use super::{numbers_in, with_room};
+use super::with_room;
 use crate::objects;
 
 /// Excludes vectors by the attribute values of their entities.
@@ -67,9 +67,9 @@ impl PreFilter {
     /// Return a predicate for whether the vector at a position below `count` passes.
     pub fn predicate<'a>(&'a self, py: Python<'a>) -> PyResult<impl Fn(usize) -> bool + 'a> {
         let tests = self.tests.iter();
-        let tests = tests.map(|(numbers, passed)| Ok((numbers_in(py, numbers)?, &**passed)));
+        let tests = tests.map(|(numbers, passed)| Ok((objects::elements(py, numbers)?, &**passed)));
         let tests = tests.collect::<PyResult<Vec<_>>>()?;
-        let live = self.live.as_ref().map(|live| numbers_in(py, live)).transpose()?;
+        let live = self.live.as_ref().map(|live| objects::elements(py, live)).transpose()?;
         Ok(move |place: usize| {
             let passes = |(numbers, passed): &(&[u16], &[u8])| passed.get(usize::from(numbers[place])) != Some(&0);
             live.is_none_or(|live| live[place] != 0)

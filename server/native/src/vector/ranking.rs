@@ -8,7 +8,8 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 
-use super::{numbers_in, reserve, Matrix, Measure};
+use super::{reserve, Matrix, Measure};
+use crate::objects;
 
 /// How many times the page size is sorted, to find a gap at which the page can end.
 const SORTED: usize = 4;
@@ -52,7 +53,7 @@ impl Ranking {
 
     /// Add scores, numbered from 0.
     fn add(&mut self, py: Python<'_>, scores: PyBuffer<f64>, doubt: f64) -> PyResult<()> {
-        let scores = numbers_in(py, &scores)?;
+        let scores = objects::elements(py, &scores)?;
         let count = u32::try_from(scores.len()).map_err(|_| PyValueError::new_err("there are too many scores"))?;
         reserve(&mut self.left, scores.len())?;
         self.doubt_by(doubt);

@@ -33,8 +33,8 @@ from themis_server.query.store import (
     Graph,
     SearchFilter,
     TermStatistics,
-    TermWeight,
     TextQuery,
+    TextWeight,
     TransactionLimits,
     VectorQuery,
 )
@@ -426,11 +426,11 @@ class InlineStore(msgspec.Struct, eq=False):
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
-        fields = [*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]]
+        fields = fields_of(query, *weights)
         mask = SearchMask(where, partial(self._search_columns, collection))
         return self._text_index(collection, fields).pages(query, formula, weights, mask)
 
@@ -438,7 +438,7 @@ class InlineStore(msgspec.Struct, eq=False):
         self, collection: Collection, query: TextQuery, names: Sequence[str]
     ) -> Iterator[ColumnBatch] | None:
         """Return attributes of the matches of a text query; None: read the entities instead."""
-        index = self._text_index(collection, list(fields_of(query)))
+        index = self._text_index(collection, fields_of(query))
         return index.columns(query, names, partial(self._search_columns, collection))
 
     def _search_columns(self, collection: Collection, names: tuple[str, ...]) -> MergedColumns | None:
@@ -450,8 +450,9 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def _text_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex:
         view, names = self._view_of(collection), field_names(fields)
-        if (index := view.text_indexes.get((collection.id, names))) is not None:
-            return index
+        for (number, known), index in view.text_indexes.items():
+            if number == collection.id and set(known).issuperset(names):
+                return index
         engine, shards = self._live(view)
         try:
             parts = self._sources.search_indexes.read_now("words", collection.id, names, tuple(shards), engine)

@@ -14,6 +14,7 @@ from themis_server.derived.search_index import IndexKey
 from themis_server.derived.search_indexes import BuildStatus, SearchIndexes
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.indexes.fulltext.analyzers import unstemmed
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.paths import path_name
 from themis_server.indexes.vector.vector_segment import vector_name
@@ -33,9 +34,9 @@ def key_of(collection: int, index: IndexRecord) -> IndexKey:
     """Return what a search index in the catalog covers."""
     if index.type == VECTOR:
         return IndexKey("vectors", collection, (vector_name(path_name(index.fields[:1]), index.dimensions),))
-    return IndexKey(
-        "words", collection, field_names([Field(path_name([field]), index.analyzer) for field in index.fields])
-    )
+    analyzers = index.analyzer, unstemmed(index.analyzer)
+    fields = [Field(path_name([field]), analyzer) for field in index.fields for analyzer in analyzers]
+    return IndexKey("words", collection, field_names(fields))
 
 
 class DeclaredIndexes:

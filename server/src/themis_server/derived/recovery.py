@@ -25,7 +25,7 @@ from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
-FORMAT: Final = 5
+FORMAT: Final = 6
 """Increment when the layout of any derived file changes. Files of another release are discarded too."""
 _CHECKPOINT_S: Final = 60.0
 _REPLAY_S: Final = 5.0

@@ -94,8 +94,9 @@ OPERATIONS: Final = (
         "Full-text search in paths such as `d.body` or `d.comments[*].text`. "
         "`ANALYZER(condition, name)` selects how strings are split into terms: "
         '`ANALYZER(d.body == "fox", "text_en")` matches documents with this term, `d.body IN words` those with any '
-        "of several, and `words ALL IN d.body` those with all. `PHRASE`, `STARTS_WITH`, `LIKE`, `EXISTS` and "
-        "`MIN_MATCH` may be used, and `BOOST(condition, factor)` weights a clause. In later operations, "
+        "of several, and `words ALL IN d.body` those with all. `MATCH_TEXT`, `PHRASE`, `STARTS_WITH`, "
+        "`LEVENSHTEIN_MATCH`, `LIKE`, `EXISTS` and `MIN_MATCH` may be used, and `BOOST(condition, factor)` weights a "
+        "clause. In later operations, "
         "`BM25(variable)` is the document's relevance score.",
         Example(
             'FOR p IN people SEARCH ANALYZER(p.name IN TOKENS("alice, bob", "text_en"), "text_en") '

@@ -14,6 +14,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import PackedReferences
+from themis_server.indexes.fulltext.terms import Term
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.query.values.relevance import RelevanceFormula
@@ -232,8 +233,12 @@ class TermStatistics(Protocol):
     token_count: int
     """The total number of term occurrences."""
 
-    def document_frequency(self, term: str) -> int:
-        """Return the number of documents that contain a term."""
+    def load(self, terms: Iterable[Term]) -> None:
+        """Prepare the frequencies of some terms in one pass or round. The counts may be 0 until then."""
+        ...
+
+    def document_frequency(self, term: Term) -> int:
+        """Return the number of documents that contain a loaded term."""
         ...
 
 
@@ -242,7 +247,7 @@ class TermMatch(NamedTuple):
 
     attribute: str
     analyzer: str
-    terms: Sequence[str]
+    terms: Sequence[Term]
     min_matches: int
 
 
@@ -258,7 +263,13 @@ class AnyOf(NamedTuple):
     of: Sequence[TextQuery]
 
 
-TextQuery: TypeAlias = TermMatch | AllOf | AnyOf
+class NoneOf(NamedTuple):
+    """The negation of a disjunction of full-text queries."""
+
+    of: Sequence[TextQuery]
+
+
+TextQuery: TypeAlias = TermMatch | AllOf | AnyOf | NoneOf
 """A boolean query against the inverted index."""
 
 
@@ -267,10 +278,31 @@ class TermWeight(NamedTuple):
 
     attribute: str
     analyzer: str
-    term: str
+    term: Term
     boost: float
     totals: tuple[int, int, int] | None = None
     """If other nodes have part of the collection: all its documents and tokens, and the documents with the term."""
+
+
+class MatchBonus(NamedTuple):
+    """A constant that a query adds to the relevance of its matches."""
+
+    query: TextQuery
+    boost: float
+
+
+TextWeight: TypeAlias = TermWeight | MatchBonus
+
+
+def term_matches(*parts: TextQuery | TextWeight) -> Iterator[TermMatch]:
+    """Yield the leaves of queries, and the term of each weight."""
+    for part in parts:
+        if isinstance(part, TermMatch):
+            yield part
+        elif isinstance(part, TermWeight):
+            yield TermMatch(part.attribute, part.analyzer, [part.term], 1)
+        else:
+            yield from term_matches(*([part.query] if isinstance(part, MatchBonus) else part.of))
 
 
 class SearchFilter(NamedTuple):
@@ -435,7 +467,7 @@ class Store(Protocol):
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query, possibly with false positives.

@@ -28,8 +28,8 @@ from themis_server.query.store import (
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
-    TermWeight,
     TextQuery,
+    TextWeight,
     TransactionLimits,
     VectorQuery,
 )
@@ -128,6 +128,7 @@ class NodeStore:
         self.view = QueryView(channel, shards, slot, open_snapshot, reads_one_state=reads_one_state)
         self._columns = columns
         self._indexes = indexes
+        self._text_indexes: dict[int, tuple[tuple[str, ...], MergedTextIndex]] = {}
         self._scanned_attributes: dict[int, Sequence[str]] = {}
         """Collection id -> the attributes that its scan reads."""
         self._collections: dict[tuple[str, str], Collection | None] = {}
@@ -357,34 +358,41 @@ class NodeStore:
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute; None if there is no inverted index."""
         field = Field(attribute, analyzer)
-        found = self._search_index("words", collection, field_names([field]))
-        return None if found is None else MergedTextIndex(*found[:2]).counts(field)
+        found = self._text_index(collection, [field])
+        return None if found is None else found[0].counts(field)
 
     def fulltext_search(
         self,
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
-        names = field_names([*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]])
-        found = self._search_index("words", collection, names, where.names, may_build=where.uuids is None)
-        if found is None:
-            return None
-        parts, snapshot, find_columns = found
-        return MergedTextIndex(parts, snapshot).pages(query, formula, weights, SearchMask(where, find_columns))
+        found = self._text_index(collection, fields_of(query, *weights), where.names, may_build=where.uuids is None)
+        return None if found is None else found[0].pages(query, formula, weights, SearchMask(where, found[1]))
 
     def fulltext_columns(
         self, collection: Collection, query: TextQuery, names: Sequence[str]
     ) -> Iterator[ColumnBatch] | None:
         """Return attributes of the matches of a text query; None: read the entities instead."""
-        found = self._search_index("words", collection, field_names(fields_of(query)), tuple(names))
-        if found is None:
+        found = self._text_index(collection, fields_of(query), tuple(names))
+        return None if found is None else found[0].columns(query, names, found[1])
+
+    def _text_index(
+        self, collection: Collection, fields: Sequence[Field], columns: tuple[str, ...] = (), *, may_build: bool = True
+    ) -> tuple[MergedTextIndex, FindColumns] | None:
+        """Find an inverted index. Hits, scores and totals share one, and so the postings that it has read."""
+        names, last = field_names(fields), self._text_indexes.get(collection.id)
+        if last is not None and set(last[0]).issuperset(names):
+            names = last[0]
+        if (found := self._search_index("words", collection, names, columns, may_build=may_build)) is None:
             return None
         parts, snapshot, find_columns = found
-        return MergedTextIndex(parts, snapshot).columns(query, names, find_columns)
+        if last is None or last[1].parts is not parts:
+            last = self._text_indexes[collection.id] = names, MergedTextIndex(parts, snapshot)
+        return last[1], find_columns
 
     def _search_index(
         self,

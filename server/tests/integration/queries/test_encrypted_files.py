@@ -13,7 +13,7 @@ from server.tests.encryption import files_with, need_extension
 from server.tests.integration.queries.asking import NAMESPACE, Asking, metric
 from server.tests.process import Fleet, Node, wait_for
 from themis_server.config import Encryption
-from themis_server.indexes.fulltext.inverted_index import term_digest
+from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.node.encryption import encrypt
 from tools import node_keys
 
@@ -27,7 +27,7 @@ VECTORS = RANDOM.permuted(np.tile(np.arange(1, 17), (COUNT, 1)), axis=1) * RANDO
 MARKERS = {
     "columns": TEXT.encode(),
     "vectors": np.full(4, np.linalg.norm(VECTORS[0]), np.float32).tobytes(),
-    "words": term_digest(f"{TEXT}7"),
+    "words": TermDictionary.build([f"{TEXT}{n}" for n in range(10)])[0],
 }
 NEAREST = "FOR p IN @@c SORT L2_DISTANCE(p.embedding, @to) LIMIT 1 RETURN p.n"
 WORDED = f'FOR p IN patients SEARCH ANALYZER(p.diagnosis == "{TEXT}7", "text_en") SORT p.n RETURN p.n'

@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from itertools import pairwise
 from pathlib import Path
 from random import Random
+from string import digits
 from typing import Any, cast
 
 import pytest
@@ -22,7 +23,8 @@ from themis_server.derived.search_indexes import IndexMarks, KindSettings, Searc
 from themis_server.derived.segment_jobs import JobError
 from themis_server.indexes import segments
 from themis_server.indexes.derived_files import DerivedFiles
-from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, term_digest
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment
+from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.indexes.segments import Part
 from themis_server.statemachine.command import DropCollection
 from themis_server.storage import keys, values
@@ -50,15 +52,22 @@ class _Snapshot:
     def scan(self, collection: int, shard: int) -> Iterator[list[tuple[bytes, bytes]]]:
         yield [(key[-16:], stored) for key, stored in self.stored.items()]
 
-    def words(self) -> list[tuple[bytes, bytes]]:
-        return [(key, term_digest(values.document_of(one)[6:-2].decode())) for key, one in self.stored.items()]
+    def words(self) -> list[tuple[bytes, str]]:
+        return [(key, values.document_of(one)[6:-2].decode()) for key, one in self.stored.items()]
 
 
-def words_in(parts: list[Part[TextSegment]]) -> list[tuple[bytes, bytes]]:
+def listed(terms: TermDictionary, prefix: str = "w") -> list[str]:
+    """Return the terms, which are a w and digits, in order."""
+    first, end = terms.prefix_range(prefix)
+    own = [prefix] * (terms.find(prefix) is not None)
+    return own if end - first == len(own) else own + [one for digit in digits for one in listed(terms, prefix + digit)]
+
+
+def words_in(parts: list[Part[TextSegment]]) -> list[tuple[bytes, str]]:
     found = []
     for part in parts:
         field, live = part.segment.content[Field("a", "text_en")], set(part.live_rows().tolist())
-        for word, (start, end) in zip(field.terms.tolist(), pairwise(field.starts), strict=True):
+        for word, (start, end) in zip(listed(field.terms), pairwise(field.starts), strict=True):
             rows = [row for row in field.postings[start:end, 0].tolist() if row in live]
             found += [(key, word) for key in segments.key_list(part.segment.keys_at(cast(Any, rows)))]
     return sorted(found)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import compress
 from unittest.mock import patch
 
 import msgspec
@@ -13,7 +14,8 @@ from hypothesis import strategies as st
 from server.tests.unit.indexes.in_memory import segment_of
 from themis_server.indexes import segments
 from themis_server.indexes.fulltext import inverted_index
-from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names, term_range
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names
+from themis_server.indexes.fulltext.terms import TermPattern
 from themis_server.indexes.segments import KEY_BYTES, NO_KEYS, MemoryWriter, Part, Segment
 from themis_server.storage import values
 
@@ -33,7 +35,7 @@ def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
     """For each entity its words, and how often it has them."""
     words, found = of.content[BODY], {}
     for row, key in enumerate(segments.key_list(of.keys_at(np.arange(len(of))))):
-        having = {word: words.find(term_range(word)) for word in ("a", "and", "dog", "fox", "ran")}
+        having = {word: words.find(word) for word in ("a", "and", "dog", "fox", "ran")}
         counts = {word: int(one[one[:, 0] == row, 1].sum()) for word, one in having.items()}
         found[int.from_bytes(key)] = {word: count for word, count in counts.items() if count}
         assert sum(counts.values()) == words.lengths[row]
@@ -43,7 +45,7 @@ def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
 def test_words_are_counted_by_their_stems() -> None:
     of = segment(["A dog and dogs", "", "dog"])
     assert list(content(of).values()) == [{"a": 1, "dog": 2, "and": 1}, {}, {"dog": 1}]
-    assert len(of.content[BODY].find(term_range("fox"))) == 0
+    assert len(of.content[BODY].find("fox")) == 0
 
 
 @given(old=_TEXTS, new=_TEXTS, data=st.data())
@@ -76,3 +78,22 @@ def test_totals_count_the_live_rows_whatever_was_asked_before(texts: list[str], 
     for live in data.draw(st.lists(st.lists(st.booleans(), min_size=len(texts), max_size=len(texts)), max_size=4)):
         lengths = [len(text.split()) for text, is_live in zip(texts, live, strict=True) if is_live and text]
         assert words.totals(np.array(live, np.bool_)) == (len(lengths), sum(lengths))
+
+
+@given(old=_TEXTS, new=_TEXTS, postings_max=st.integers(1, 9), data=st.data())
+def test_a_merge_gives_the_bytes_of_a_build(old, new, postings_max, data) -> None:
+    live = data.draw(st.lists(st.booleans(), min_size=len(old), max_size=len(old)))
+    parts = [(segment(old).content, np.array(live, np.bool_).nonzero()[0]), (segment(new).content, np.arange(len(new)))]
+    merged, built = MemoryWriter(), MemoryWriter()
+    with patch.object(inverted_index, "_POSTINGS_MAX", postings_max):
+        FORMAT.merge(parts, merged)
+    texts = [*compress(old, live), *new]
+    FORMAT.build([[values.pack(1, msgspec.json.encode({"body": text})) for text in texts]], built)
+    assert merged.sections == built.sections
+
+
+def test_long_terms_stay_distinct_and_have_their_prefix() -> None:
+    stem = "x" * 200
+    words = segment([stem + "a", stem + "b", "xx"]).content[BODY]
+    assert [words.find(stem + end)[:, 0].tolist() for end in ("a", "b", "")] == [[0], [1], []]
+    assert sorted(words.expand(TermPattern("x" * 64, is_prefix=True))[:, 0]) == [0, 1]

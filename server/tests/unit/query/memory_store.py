@@ -41,8 +41,8 @@ from themis_server.query.store import (
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
-    TermWeight,
     TextQuery,
+    TextWeight,
     TransactionLimits,
     VectorQuery,
     WriteOutcome,
@@ -281,14 +281,14 @@ class MemoryStore:
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that match a full-text query."""
         if not self.has_words:
             return None
         self.asked.append(f"words of {collection.name}")
-        fields = [*fields_of(query), *[Field(weight.attribute, weight.analyzer) for weight in weights]]
+        fields = fields_of(query, *weights)
         return self._words(collection, fields).pages(query, formula, weights, SearchMask(where))
 
     def fulltext_columns(

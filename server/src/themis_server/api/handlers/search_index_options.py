@@ -8,12 +8,11 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
+from themis_server.indexes.fulltext.analyzers import TEXT_ANALYZERS
 from themis_server.indexes.secondary.entries import parse_path
 from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
 
 _ANALYZER: Final = "text_en"
-_TEXT_ANALYZERS: Final = sorted(set(ANALYZERS) - {IDENTITY})
 
 
 def search_options(body: models.IndexCreate, kind: str) -> tuple[int, str]:
@@ -33,8 +32,8 @@ def search_options(body: models.IndexCreate, kind: str) -> tuple[int, str]:
             _refuse(f"an index of type {kind} needs top-level attributes, not the path {field}", f"/fields/{at}")
     if kind == FULLTEXT:
         analyzer = _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer
-        if analyzer not in _TEXT_ANALYZERS:
-            _refuse(f"{analyzer!r} is not a text analyzer: use one of {', '.join(_TEXT_ANALYZERS)}", "/analyzer")
+        if analyzer not in TEXT_ANALYZERS:
+            _refuse(f"{analyzer!r} is not a text analyzer: use one of {', '.join(TEXT_ANALYZERS)}", "/analyzer")
         return 0, analyzer
     if len(body.fields) > 1:
         _refuse("an index of type vector needs exactly one field; create one index for each", "/fields")

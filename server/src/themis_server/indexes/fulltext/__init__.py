@@ -1,1 +1,1 @@
-"""Full-text indexes: analyzers and the inverted index file."""
+"""Full-text indexes: analyzers, query terms, the inverted index file and highlighting."""

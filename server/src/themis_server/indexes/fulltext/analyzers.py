@@ -6,7 +6,7 @@ Terms depend on the Unicode and stemmer versions, so data derived from them must
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from itertools import chain
 from typing import Any, Final, NamedTuple
@@ -48,8 +48,10 @@ _LANGUAGES: Final = {
     "text_ru": _Language("russian"),
     "text_sv": _Language("swedish", "åäéö"),
 }
-ANALYZERS: Final = (IDENTITY, *_LANGUAGES)
+TEXT_ANALYZERS: Final = tuple(_LANGUAGES)
+ANALYZERS: Final = (IDENTITY, *TEXT_ANALYZERS)
 """All analyzer names."""
+_UNSTEMMED: Final = "/unstemmed"
 
 _APOSTROPHES: Final = re.compile("[\u00b4\u02bc\u2018\u2019\u201b\u2032]")
 _IGNORED: Final = regex.compile(r"[[\p{Default_Ignorable_Code_Point}\p{Me}\u0640]--\u200b]+", regex.V1)
@@ -66,6 +68,8 @@ _ASCII_WORDS: Final = re.compile(
     r"[a-z0-9_]+(?:[.',:;](?=[a-z0-9])(?:(?<=[a-z][.':])(?=[a-z])|(?<=[0-9][.,;'])(?=[0-9]))[a-z0-9_]+)*"
 )
 """The same for a text of ASCII characters, four times as fast."""
+_CHUNKS: Final = regex.compile(r"[^\s\u3002]+")
+_SEGMENTS: Final = regex.compile(r".+?(?:\b|$)", regex.V1 | regex.WORD | regex.DOTALL)
 _ACCENTS: Final = regex.compile(
     r"(?<=[\p{Latin}\p{Greek}\p{Hebrew}\p{Arabic}\p{Syriac}\p{Common}--\p{Lm}])\p{Mn}+"
     r"|(?<=\p{Cyrillic}\p{Mn}*)[\u0300\u0301]|(?<=\u0435)\u0308",
@@ -81,6 +85,9 @@ _CACHED_WORD_MAX: Final = 64
 """Inline queries fill this cache in the node itself, which has no memory limit."""
 _CACHE_SIZE: Final = 100_000
 
+Tokenizer = Callable[[str], list[str]]
+"""`tokenize`, or a cache of it."""
+
 
 def tokenize(text: str) -> list[str]:
     """Return the words of a text, case-folded and in NFKC."""
@@ -90,6 +97,34 @@ def tokenize(text: str) -> list[str]:
     text = normalize("NFKC", normalize("NFKC", _SYMBOLS.sub(r" \g<0> ", text)).casefold())
     found: list[str] = _WORDS.findall(text.replace("\u2044", "/"))  # NFKC writes ½ with a fraction slash
     return found
+
+
+def located_words(text: str) -> tuple[list[str], list[tuple[int, int]]]:
+    """Return the words of a text, and the offsets at which each starts and ends in it."""
+    if text.isascii():
+        found = list(_ASCII_WORDS.finditer(text.lower()))
+        return [word[0] for word in found], [word.span() for word in found]
+    words: list[str] = []
+    places: list[tuple[int, int]] = []
+    for chunk in _CHUNKS.finditer(text):
+        whole, at = tokenize(chunk[0]), chunk.start()
+        parts = [(word, one.span()) for one in _SEGMENTS.finditer(chunk[0]) for word in tokenize(one[0])]
+        words += whole
+        if whole == [word for word, _ in parts]:
+            places += [(at + start, at + end) for _, (start, end) in parts]
+        else:  # normalization has moved a boundary, as in m²
+            places += [chunk.span()] * len(whole)
+    return words, places
+
+
+def unstemmed(analyzer: str) -> str:
+    """Return the internal variant of a text analyzer that does not stem, for prefixes and typos."""
+    return analyzer + _UNSTEMMED
+
+
+def is_unstemmed(analyzer: str) -> bool:
+    """Whether an analyzer is a result of `unstemmed`."""
+    return analyzer.endswith(_UNSTEMMED)
 
 
 def _without_accents(word: str) -> str:
@@ -105,8 +140,9 @@ class TermCache(dict[str, tuple[str, ...]]):
 
     def __init__(self, analyzer: str) -> None:
         super().__init__()
-        language = _LANGUAGES[analyzer]
-        self._stem = Stemmer.Stemmer(language.stemmer, 0).stemWord  # without a cache of its own
+        language = _LANGUAGES[analyzer.removesuffix(_UNSTEMMED)]
+        # The stemmer needs no cache of its own.
+        self._stem = str if is_unstemmed(analyzer) else Stemmer.Stemmer(language.stemmer, 0).stemWord
         self._elisions = frozenset(language.elisions.split())
         self._foreign = re.compile(f"[^{language.letters}']+")
 
@@ -143,16 +179,16 @@ def query_terms(text: str, analyzer: str) -> list[str]:
     return [found[0] for found in terms_by_position(text, analyzer)]
 
 
-def index_terms(text: str, analyzer: str) -> list[str]:
+def index_terms(text: str, analyzer: str, words_of: Tokenizer = tokenize) -> list[str]:
     """Return all terms under which a text is indexed."""
-    return list(chain.from_iterable(terms_by_position(text, analyzer)))
+    return list(chain.from_iterable(terms_by_position(text, analyzer, words_of)))
 
 
-def terms_by_position(text: str, analyzer: str) -> list[tuple[str, ...]]:
+def terms_by_position(text: str, analyzer: str, words_of: Tokenizer = tokenize) -> list[tuple[str, ...]]:
     """Return the index terms of each word of a text."""
     if analyzer == IDENTITY:
         return [(text,)]
-    return list(map(term_cache(analyzer).__getitem__, tokenize(text)))
+    return list(map(term_cache(analyzer).__getitem__, words_of(text)))
 
 
 def strings_in(value: Any) -> Iterator[str]:

@@ -1,12 +1,14 @@
 """The contents of a full-text index segment: an inverted index of each field, which is an attribute with an analyzer.
 
-A field has five sections, which a search uses as they are mapped:
+A field has seven sections, which a search uses as they are mapped:
 
-    postings   a row and the term's frequency in it, 4 bytes each; ordered by term, then by row
-    terms      the digest of each term, sorted
-    starts     8 bytes each: where each term's postings start, and the end
-    lengths    4 bytes each: the number of terms in each row
-    totals     8 bytes each: the number of rows with a term, and the sum of the lengths
+    postings          a row and the term's frequency in it, 4 bytes each; ordered by term, then by row
+    positions         4 bytes each: for each posting, the numbers of its words in the row; none in an unstemmed field
+    dictionary        a finite state transducer from each term to its ordinal
+    starts            8 bytes each: where each term's postings start, and the end
+    position starts   the same for the positions
+    lengths           4 bytes each: the number of terms in each row
+    totals            8 bytes each: the number of rows with a term, and the sum of the lengths
 
 Building and merging hold a bounded number of postings in memory.
 """
@@ -15,7 +17,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache
+from functools import partial
 from hashlib import blake2b
 from itertools import chain, islice, pairwise
 from typing import Any, Final, NamedTuple
@@ -25,18 +27,20 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.derived_files import Buffer
-from themis_server.indexes.fulltext.analyzers import IDENTITY, strings_in, term_cache, tokenize
+from themis_server.indexes.fulltext.analyzers import IDENTITY, is_unstemmed, strings_in, term_cache, tokenize
+from themis_server.indexes.fulltext.terms import PATTERN_LENGTH_MAX, TermDictionary, TermPattern
 from themis_server.indexes.paths import PathReader
-from themis_server.indexes.segments import Keys, RowMask, Rows, SectionWriter
+from themis_server.indexes.segments import RowMask, Rows, SectionWriter
 
-_SECTIONS: Final = 5
+_SECTIONS: Final = 7
 _ROW_BITS: Final = 32
 _ROW_MASK: Final = (1 << _ROW_BITS) - 1
 _NULL: Final = b"null"
-_TERM_BYTES: Final = 16
-_TERM: Final = np.dtype(f"S{_TERM_BYTES}")
+_ALIGNMENT: Final = 8
+_TERM_LENGTH_MAX: Final = 2 * PATTERN_LENGTH_MAX
+"""No pattern looks further into a term, so the dictionary has a digest of the rest."""
 _POSTINGS_MAX: Final = 500_000
-"""About this many postings are sorted at a time."""
+"""About this many postings or positions are sorted at a time."""
 
 IntArray = npt.NDArray[np.integer[Any]]
 _value: Final = msgspec.json.Decoder().decode
@@ -49,35 +53,49 @@ class Field(NamedTuple):
     analyzer: str
 
 
-@lru_cache(maxsize=1 << 16)
-def term_digest(term: str) -> bytes:
-    """Return what stands for a term in the dictionary. Digests have one size, and are spread evenly."""
-    return blake2b(term.encode(errors="surrogatepass"), digest_size=_TERM_BYTES - 1).digest() + b"\1"
-
-
-def term_range(term: str) -> Keys:
-    """Return the bounds between which only this term's digest lies."""
-    digest = term_digest(term)
-    return np.frombuffer(digest + digest[:-1] + b"\2", _TERM)
+def _dictionary_key(term: str) -> str:
+    if len(term) <= _TERM_LENGTH_MAX:
+        return term
+    return term[:_TERM_LENGTH_MAX] + blake2b(term.encode(errors="surrogatepass"), digest_size=16).hexdigest()
 
 
 class FieldIndex:
-    """The term dictionary and postings of one field."""
+    """The term dictionary, postings and positions of one field."""
 
     def __init__(self, sections: Sequence[Buffer]) -> None:
-        postings, terms, starts, lengths, totals = sections
+        postings, positions, dictionary, starts, position_starts, lengths, totals = sections
         self.postings: IntArray = np.frombuffer(postings, np.uint32).reshape(-1, 2)
-        self.terms: Keys = np.frombuffer(terms, _TERM)
+        self.positions: IntArray = np.frombuffer(positions, np.uint32)
+        self.terms = TermDictionary(dictionary)
         self.starts: IntArray = np.frombuffer(starts, np.int64)
+        self.position_starts: IntArray = np.frombuffer(position_starts, np.int64)
         self.lengths: IntArray = np.frombuffer(lengths, np.uint32)
         documents, tokens = np.frombuffer(totals, np.int64).tolist()
         self._totals: tuple[int, int] = documents, tokens
         self._last: tuple[RowMask | None, int, int] = None, documents, tokens
 
-    def find(self, bounds: Keys) -> IntArray:
-        """Return the postings of a term, given its `term_range`."""
-        start, end = self.starts[self.terms.searchsorted(bounds)].tolist()
-        return self.postings[start:end]
+    def find(self, term: str) -> IntArray:
+        """Return the postings of a term."""
+        at = self.terms.find(_dictionary_key(term))
+        return self.postings[:0] if at is None else self.postings[self.starts[at] : self.starts[at + 1]]
+
+    def find_positions(self, term: str) -> IntArray:
+        """Return the positions of a term, in the order of its postings."""
+        at, starts = self.terms.find(_dictionary_key(term)), self.position_starts
+        return self.positions[:0] if at is None else self.positions[starts[at] : starts[at + 1]]
+
+    def expand(self, pattern: TermPattern) -> IntArray:
+        """Return the postings of all terms that match a pattern, term by term."""
+        if not pattern.edits:
+            if not pattern.is_prefix:
+                return self.find(pattern.text)
+            first, end = self.terms.prefix_range(pattern.text)
+            return self.postings[self.starts[first] : self.starts[end]]
+        ordinals = np.frombuffer(self.terms.accepted(pattern.automaton), np.uint32)
+        if not len(ordinals):
+            return self.postings[:0]
+        starts = self.starts[ordinals]
+        return self.postings.take(_ranges(starts, self.starts[1:][ordinals] - starts), axis=0)
 
     def totals(self, live: RowMask | None) -> tuple[int, int]:
         """Return how many live rows have a term, and the sum of their lengths. Adjusts the previous answer."""
@@ -95,57 +113,79 @@ class FieldIndex:
 TextSegment = dict[Field, FieldIndex]
 
 
-class _Inverter(dict[str, list[int]]):
-    """Inverts one field of consecutive rows. Maps a word to the ids of its terms, assigning ids on first use."""
+class _Inverter(dict[str, int]):
+    """Inverts the strings at one path of consecutive rows. Maps a word to its id, assigning ids on first use."""
 
-    def __init__(self, analyzer: str) -> None:
+    def __init__(self, *, splits_words: bool) -> None:
         super().__init__()
-        self._terms = None if analyzer == IDENTITY else term_cache(analyzer)
-        self._ids: dict[str, int] = {}
-        self._lengths = array("I")
-        self.tokens = array("I")
+        self._splits_words = splits_words
+        self._ends = array("q", [0])
+        self.words = array("I")
+        """The ids of the words. A 0 follows each string, so that no phrase continues in the next."""
 
-    def __missing__(self, word: str) -> list[int]:
-        terms = (word,) if self._terms is None else self._terms[word]
-        numbers = self[word] = [self._ids.setdefault(term, len(self._ids)) for term in terms]
-        return numbers
+    def __missing__(self, word: str) -> int:
+        number = self[word] = len(self) + 1
+        return number
 
     def add(self, texts: Iterable[bytes]) -> None:
         """Add a row for each JSON value."""
-        tokens = self.tokens
+        words = self.words
         for text in texts:
-            before = len(tokens)
             if text != _NULL:
                 for string in strings_in(_value(text)):
-                    words = [string] if self._terms is None else tokenize(string)
-                    tokens.extend(chain.from_iterable(map(self.__getitem__, words)))
-            self._lengths.append(len(tokens) - before)
+                    words.extend(map(self.__getitem__, tokenize(string) if self._splits_words else [string]))
+                    words.append(0)
+            self._ends.append(len(words))
 
-    def sections(self) -> list[bytes]:
-        """Return the sections of the field."""
-        terms = np.frombuffer(b"".join(map(term_digest, self._ids)), _TERM)
-        order, lengths = terms.argsort(), np.frombuffer(self._lengths, np.uint32)
-        keys: IntArray = order.argsort()[np.frombuffer(self.tokens, np.uint32)] << _ROW_BITS
-        keys |= np.arange(len(lengths)).repeat(lengths)
-        keys, counts = count_distinct(keys)
-        postings = np.empty((len(keys), 2), np.uint32)
-        postings[:, 0], postings[:, 1] = keys & _ROW_MASK, counts
-        starts = keys.searchsorted(np.arange(len(terms) + 1) << _ROW_BITS)
-        return [postings.tobytes(), terms[order].tobytes(), *_closing_sections(starts, lengths)]
+    def sections(self, analyzer: str) -> list[bytes]:
+        """Return the sections of a field."""
+        by_word = list(zip(self) if analyzer == IDENTITY else map(term_cache(analyzer).__getitem__, self))
+        ids: dict[str, int] = {}
+        term_ids = [ids.setdefault(term, len(ids)) for terms in by_word for term in terms]
+        dictionary, ordinals = TermDictionary.build(list(map(_dictionary_key, ids)))
+        term_counts, words = np.array([0, *map(len, by_word)]), np.frombuffer(self.words, np.uint32)
+        repeats, ends = term_counts[words], np.frombuffer(self._ends, np.int64)
+        terms = np.frombuffer(ordinals, np.uint32)[term_ids].astype(np.int64)
+        keys = terms[_ranges((term_counts.cumsum() - term_counts)[words], repeats)] << _ROW_BITS
+        keys |= np.arange(len(words)).repeat(repeats)
+        keys.sort()  # by term, then by row and position
+        offsets = keys & _ROW_MASK
+        rows = np.arange(len(ends) - 1).repeat(ends[1:] - ends[:-1])[offsets]
+        pairs, counts = count_runs(keys - offsets + rows)
+        postings = np.empty((len(pairs), 2), np.uint32)
+        postings[:, 0], postings[:, 1] = pairs & _ROW_MASK, counts
+        bounds, lengths = np.arange(len(ids) + 1) << _ROW_BITS, np.bincount(rows, minlength=len(ends) - 1)
+        if is_unstemmed(analyzer):
+            positions, position_starts = b"", np.zeros(len(bounds), np.int64)
+        else:
+            positions, position_starts = (offsets - ends[rows]).astype(np.uint32).tobytes(), keys.searchsorted(bounds)
+        closing = _closing_sections(pairs.searchsorted(bounds), position_starts, lengths.astype(np.uint32))
+        return [postings.tobytes(), positions, dictionary, *closing]
+
+
+def _ranges(starts: IntArray, sizes: IntArray) -> IntArray:
+    """Return the concatenation of the ranges that have these starts and sizes."""
+    offsets = (starts - sizes.cumsum(dtype=np.int64) + sizes).repeat(sizes)
+    return np.asarray(offsets + np.arange(len(offsets)))
 
 
 def count_distinct(numbers: IntArray, *, has_runs: bool = False) -> tuple[IntArray, IntArray]:
     """Sort an array in place; return its distinct numbers and their counts. For few, far cheaper than `np.unique`."""
     numbers.sort(kind="stable" if has_runs else None)
+    return count_runs(numbers)
+
+
+def count_runs(numbers: IntArray) -> tuple[IntArray, IntArray]:
+    """Return the distinct numbers of a sorted array, and their counts."""
     is_edge = np.ones(len(numbers) + 1, np.bool_)
     np.not_equal(numbers[1:], numbers[:-1], out=is_edge[1:-1])
     edges = is_edge.nonzero()[0]
     return numbers[edges[:-1]], edges[1:] - edges[:-1]
 
 
-def _closing_sections(starts: IntArray, lengths: IntArray) -> list[bytes]:
+def _closing_sections(starts: IntArray, position_starts: IntArray, lengths: IntArray) -> list[bytes]:
     totals = array("q", [int(np.count_nonzero(lengths)), int(lengths.sum(dtype=np.int64))])
-    return [starts.tobytes(), lengths.tobytes(), totals.tobytes()]
+    return [starts.tobytes(), position_starts.tobytes(), lengths.tobytes(), totals.tobytes()]
 
 
 def field_names(fields: Iterable[Field]) -> tuple[str, ...]:
@@ -173,9 +213,9 @@ class TextFormat:
 
         def sections() -> Iterator[bytes]:
             for section in chain.from_iterable(chain(head, runs)):
-                yield section + bytes(-len(section) % _TERM_BYTES)
+                yield section + bytes(-len(section) % _ALIGNMENT)
                 ends.append(ends[-1] + len(section))
-                ends.append(ends[-1] + -len(section) % _TERM_BYTES)
+                ends.append(ends[-1] + -len(section) % _ALIGNMENT)
 
         spooled = memoryview(out.spool(sections()))
         stored = [spooled[start:end] for start, end in zip(ends[:-1:2], ends[1::2], strict=True)]
@@ -186,15 +226,17 @@ class TextFormat:
     def _runs(self, pages: Iterable[Sequence[bytes]]) -> Iterator[list[bytes]]:
         """Yield the sections of consecutive parts of the entities; at least one, which may have no rows."""
         columns, pages, is_full = PathReader(self.attributes).columns, iter(pages), True
+        sources = [(attribute, analyzer != IDENTITY) for attribute, analyzer in self._fields]
         while is_full:
-            inverters, is_full = [_Inverter(field.analyzer) for field in self._fields], False
+            inverters, is_full = {source: _Inverter(splits_words=source[1]) for source in sources}, False
             for page in pages:
                 texts = dict(zip(self.attributes, columns(page), strict=True))
-                for field, inverter in zip(self._fields, inverters, strict=True):
-                    inverter.add(texts[field.attribute])
-                if is_full := sum([len(inverter.tokens) for inverter in inverters]) >= _POSTINGS_MAX:
+                for (attribute, _), inverter in inverters.items():
+                    inverter.add(texts[attribute])
+                if is_full := sum([len(inverters[source].words) for source in sources]) >= _POSTINGS_MAX:
                     break
-            yield [section for inverter in inverters for section in inverter.sections()]
+            pairs = zip(self._fields, sources, strict=True)
+            yield [section for field, source in pairs for section in inverters[source].sections(field.analyzer)]
 
     def merge(self, parts: Sequence[tuple[TextSegment, Rows]], out: SectionWriter) -> None:
         """Renumber and combine postings."""
@@ -214,41 +256,69 @@ class TextFormat:
 
 
 def _merge_field(parts: Sequence[FieldIndex], moves: Sequence[Rows], lengths: IntArray, out: SectionWriter) -> None:
-    """Write a field, one range of digests at a time. `moves` has the new number of each row, or `_ROW_MASK`."""
-    steps = sum([len(part.postings) for part in parts]) // _POSTINGS_MAX + 1
-    bounds = np.array([((step << 64) // steps).to_bytes(8) for step in range(steps)] + [b"\xff" * _TERM_BYTES], _TERM)
-    ranges = [pairwise(part.terms.searchsorted(bounds).tolist()) for part in parts]
-    terms: list[Buffer] = []
-    sizes: list[IntArray] = [np.zeros(1, np.int64)]
-
-    def postings() -> Iterator[bytes]:
-        for spans in zip(*ranges, strict=True):
-            merged, digests, counts = _merge_terms(parts, moves, spans)
-            terms.append(digests.tobytes())
-            sizes.append(counts)
-            yield merged.tobytes()
-
-    out.add(postings())
-    out.add(terms)
-    for section in _closing_sections(np.concatenate(sizes).cumsum(), lengths):
+    """Write a field, one range of terms at a time. `moves` has the new number of each row, or `_ROW_MASK`."""
+    sizes = list(map(_kept_sizes, parts, moves))
+    dictionary, renumbered = TermDictionary.merge(
+        [(part.terms, (kept[0] > 0).tobytes()) for part, kept in zip(parts, sizes, strict=True)]
+    )
+    ordinals = [np.frombuffer(one, np.uint32) for one in renumbered]
+    starts = np.zeros((2, len(TermDictionary(dictionary)) + 1), np.int64)
+    for new, kept in zip(ordinals, sizes, strict=True):
+        starts[:, new[kept[0] > 0] + 1] += kept[:, kept[0] > 0]
+    starts = starts.cumsum(axis=1)
+    if not any(len(part.positions) for part in parts):
+        starts[1] = 0
+    bounds = _chunk_bounds(starts.max(axis=0))
+    chunks = list(zip(*[pairwise(new.searchsorted(bounds).tolist()) for new in ordinals], strict=True))
+    merge = partial(_MergedChunk, parts, moves, ordinals)
+    out.add(merge(spans).postings().tobytes() for spans in chunks)
+    out.add(merge(spans).positions().tobytes() for spans in chunks if starts[1, -1])
+    for section in (dictionary, *_closing_sections(starts[0], starts[1], lengths)):
         out.add([section])
 
 
-def _merge_terms(
-    parts: Sequence[FieldIndex], moves: Sequence[Rows], spans: Sequence[tuple[int, int]]
-) -> tuple[IntArray, Keys, IntArray]:
-    """Merge a span of each part's terms; return the postings, the terms that still have some, and how many."""
-    digests, sizes, pieces = [], [], []
-    for part, moved, (first, end) in zip(parts, moves, spans, strict=True):
-        starts = part.starts[first : end + 1]
-        piece = part.postings[starts[0] : starts[-1]].copy()
-        piece[:, 0] = moved[piece[:, 0]]
-        digests.append(part.terms[first:end])
-        sizes.append(starts[1:] - starts[:-1])
-        pieces.append(piece)
-    terms, numbers = np.unique(np.concatenate(digests), return_inverse=True)
-    postings = np.concatenate(pieces)
-    kept = (postings[:, 0] != _ROW_MASK).nonzero()[0]
-    numbers = numbers.repeat(np.concatenate(sizes))[kept]
-    counts = np.bincount(numbers, minlength=len(terms))
-    return postings.take(kept[numbers.argsort(kind="stable")], axis=0), terms[counts > 0], counts[counts > 0]
+def _chunk_bounds(starts: IntArray) -> list[int]:
+    """Split the terms so that each range has about `_POSTINGS_MAX` of what starts at these offsets."""
+    inner = starts.searchsorted(np.arange(_POSTINGS_MAX, starts[-1], _POSTINGS_MAX)).tolist()
+    return sorted({0, *inner, len(starts) - 1})
+
+
+def _kept_sizes(part: FieldIndex, moved: Rows) -> IntArray:
+    """Return for each term the number of its postings in the rows that stay, and below it the sum of their counts."""
+    sizes = np.zeros((2, len(part.terms)), np.int64)
+    for first, end in pairwise(_chunk_bounds(part.starts)):
+        rows, counts = part.postings[part.starts[first] : part.starts[end]].T
+        is_kept, starts = moved[rows] != _ROW_MASK, part.starts[first:end] - part.starts[first]
+        sizes[:, first:end] = np.add.reduceat([is_kept, counts * is_kept], starts, axis=1, dtype=np.int64)
+    return sizes
+
+
+class _MergedChunk:
+    """A span of each part's terms, in their new order."""
+
+    def __init__(
+        self,
+        parts: Sequence[FieldIndex],
+        moves: Sequence[Rows],
+        ordinals: Sequence[IntArray],
+        spans: Sequence[tuple[int, int]],
+    ) -> None:
+        terms, pieces, self._positions = [], [], []
+        for part, moved, new, (first, end) in zip(parts, moves, ordinals, spans, strict=True):
+            starts = part.starts[first : end + 1]
+            piece = part.postings[starts[0] : starts[-1]].copy()
+            piece[:, 0] = moved[piece[:, 0]]
+            pieces.append(piece)
+            terms.append(new[first:end].repeat(starts[1:] - starts[:-1]))
+            self._positions.append(part.positions[part.position_starts[first] : part.position_starts[end]])
+        self._postings = np.concatenate(pieces)
+        kept = (self._postings[:, 0] != _ROW_MASK).nonzero()[0]
+        self._order = kept[np.concatenate(terms)[kept].argsort(kind="stable")]
+
+    def postings(self) -> IntArray:
+        return self._postings.take(self._order, axis=0)
+
+    def positions(self) -> IntArray:
+        counts = self._postings[:, 1].astype(np.int64)
+        starts = counts.cumsum() - counts
+        return np.concatenate(self._positions)[_ranges(starts[self._order], counts[self._order])]

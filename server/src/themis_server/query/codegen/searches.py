@@ -78,11 +78,13 @@ def _columns(blocks: BlockWriter, site: SearchSite) -> tuple[str | None, ...] | 
     ]
     needed = projections_of([use for step in others for use in variable_uses(step)]).get(document, Projection()).fields
     texts = [projections_of(variable_uses(one))[document].fields for one in decided]
-    # Only an aggregation is worth a column file, and none is worth one of the texts.
-    if needed and not (isinstance(later[len(site.body)], Collect) and all(map(needed.isdisjoint, texts))):
+    # Only an aggregation is worth a column file, and none is worth one of all the texts.
+    if needed and not (isinstance(later[len(site.body)], Collect) and not any(map(needed.issuperset, texts))):
         return None
     if not all(map(is_plain, needed)):
         return None
     for condition, names in zip(decided, texts, strict=True):
-        blocks.matched[id(condition)] = f"{entity.attribute(min(names))} is not {blocks.write.constant(MATCHED)} and "
+        blocks.matched[id(condition)] = (
+            f"{entity.attribute(min(names - needed))} is not {blocks.write.constant(MATCHED)} and "
+        )
     return tuple([name if name in needed else None for name in entity.positions])

@@ -7,6 +7,10 @@ geo_search        geospatial index scans
 search_loop       what the next two share
 vector_search     nearest-neighbor scans
 fulltext_search   inverted index scans
+text_clauses      a full-text condition as an index query, and for one document
+clause_decoding   those clauses as generated code passes them
+search_box        parses the text of MATCH_TEXT
+text_scores       the relevance of one document
 search_warnings   the warning about a search that has to scan
 hash_join         hash tables for joins, in memory or on disk
 key_join          batched joins by key

@@ -1,7 +1,7 @@
 """Reads the documents that match a full-text query through the inverted index.
 
-Generated code passes the query as an array: `["every", ...]` or `["some", ...]` of such arrays, or `[kind, path name,
-analyzer, terms]`. The kind is ANY or ALL for an array of terms, and PHRASE for the parts of a phrase.
+Generated code passes the query as an array: `["every", ...]`, `["some", ...]` or `["none", ...]` of such arrays, or a
+clause as `decode_clause` reads it.
 """
 
 from __future__ import annotations
@@ -10,16 +10,20 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, repeat
 from typing import Any, Final
 
-from themis_server.indexes.fulltext.analyzers import query_terms, strings_in
+from themis_server.query.execution.clause_decoding import decode_clause
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.execution.search_loop import SearchLoop
-from themis_server.query.store import AllOf, AnyOf, ColumnBatch, SearchFilter, TermMatch, TermWeight, TextQuery
+from themis_server.query.execution.text_clauses import (
+    NOTHING,
+    boosted,
+)
+from themis_server.query.run import Run
+from themis_server.query.store import AllOf, AnyOf, ColumnBatch, NoneOf, SearchFilter, TextQuery
 from themis_server.query.values.casts import to_number
-from themis_server.query.values.relevance import FACTOR_MAX, RelevanceFormula, term_list
+from themis_server.query.values.relevance import FACTOR_MAX, RelevanceFormula
 
 MATCHED: Final = object()
 """Stands for a text that was not read, in a row that is known to match."""
-_NOTHING: Final = AnyOf(())
 
 
 def fulltext_scan(
@@ -29,10 +33,10 @@ def fulltext_scan(
 
     With `columns`, a row may instead consist of just these attributes, and `MATCHED` for each None among them.
     """
-    decoder = _QueryDecoder()
+    decoder = _QueryDecoder(loop.run)
     if where is None or (condition := decoder.decode(query)) is None:
         return None
-    if condition is _NOTHING:
+    if condition is NOTHING:
         return iter(())
     store = loop.run.store
     if columns is not None and decoder.is_exact:
@@ -60,19 +64,15 @@ def ranked_fulltext_scan(
 ) -> Iterator[Any] | None:
     """Return the matching documents best first, until a demand is met; None if there is no search.
 
-    `formula` has the name of a scoring formula and its two parameters, and each weight a path name, an analyzer, terms
-    and a boost. `splits_ties`: whether the score is the only sort key.
+    `formula` has the name of a scoring formula and its two parameters, and each weight a clause and a boost.
+    `splits_ties`: whether the score is the only sort key.
     """
-    if where is None or (condition := _QueryDecoder().decode(query)) is None:
+    if where is None or (condition := _QueryDecoder(loop.run).decode(query)) is None:
         return None
-    if condition is _NOTHING:
+    if condition is NOTHING:
         return iter(())
     name, k, b = formula
-    term_weights = [
-        TermWeight(attribute, analyzer, term, to_number(boost))
-        for attribute, analyzer, terms, boost in weights
-        for term in term_list(terms)
-    ]
+    term_weights = [one for clause, boost in weights for one in boosted(decode_clause(loop.run, clause).weights, boost)]
     scoring = RelevanceFormula(name, to_number(k), float(to_number(b)))
     factors = [scoring.k, *[abs(weight.boost) for weight in term_weights]]
     if not 0 <= scoring.b <= 1 or not all(0 <= factor <= FACTOR_MAX for factor in factors):
@@ -83,35 +83,24 @@ def ranked_fulltext_scan(
 
 
 class _QueryDecoder:
-    is_exact = True
-    """Whether no part was left out."""
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self.is_exact = True
+        """Whether every document that the query finds satisfies the conditions."""
 
     def decode(self, array: list[Any]) -> TextQuery | None:
-        """Return None if a document without any of the terms may match, and `_NOTHING` if no document can."""
+        """Return None if the index cannot narrow the documents, and `NOTHING` if no document can match."""
+        if array[0] == "none":
+            inner = _QueryDecoder(self._run)
+            excluded = inner.decode(array[1])
+            self.is_exact &= inner.is_exact
+            return NoneOf([excluded]) if excluded is not None and inner.is_exact else None
         if array[0] not in ("every", "some"):
-            found = _term_match(*array)
-            self.is_exact &= found is not None
-            return found
+            clause = decode_clause(self._run, array)
+            self.is_exact &= clause.query is not None and clause.is_exact
+            return clause.query
         parts = [self.decode(part) for part in array[1:]]
-        known = [part for part in parts if part is not None and part is not _NOTHING]
+        known = [part for part in parts if part is not None and part is not NOTHING]
         if array[0] == "every":
-            return _NOTHING if any(part is _NOTHING for part in parts) else AllOf(known) if known else None
-        return None if None in parts else AnyOf(known) if known else _NOTHING
-
-
-def _term_match(kind: str, attribute: str, analyzer: str, terms: Any) -> TextQuery | None:
-    if terms.__class__ is not list:
-        return _NOTHING
-    if kind == "PHRASE":
-        words = [term for text in strings_in(terms) for term in query_terms(text, analyzer)]
-        if not words:  # the filter warns about invalid parts
-            return _NOTHING if len(term_list(terms)) == len(terms) else None
-        terms = words
-    if any(isinstance(term, int | float) for term in terms):
-        return None  # the index has no numbers and Booleans
-    strings = list(dict.fromkeys(term_list(terms)))
-    if kind == "ANY":
-        return TermMatch(attribute, analyzer, strings, 1) if strings else _NOTHING
-    if len(term_list(terms)) < len(terms):
-        return _NOTHING
-    return TermMatch(attribute, analyzer, strings, len(strings)) if strings else None
+            return NOTHING if any(part is NOTHING for part in parts) else AllOf(known) if known else None
+        return None if None in parts else AnyOf(known) if known else NOTHING

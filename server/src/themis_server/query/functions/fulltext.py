@@ -6,10 +6,7 @@ and stem. `identity` uses a value as it is.
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Iterator
-from functools import lru_cache
-from typing import Any, Final, NamedTuple
+from typing import Any
 
 from themis_server.indexes.fulltext.analyzers import (
     ANALYZERS,
@@ -19,21 +16,18 @@ from themis_server.indexes.fulltext.analyzers import (
     strings_in,
     terms_by_position,
 )
-from themis_server.indexes.paths import PathReader, PathStep, path_name
+from themis_server.indexes.fulltext.highlighting import highlight
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
-from themis_server.query.execution.scan import scan_pages
+from themis_server.query.execution.search_box import search_box
+from themis_server.query.execution.text_clauses import DocumentTexts, flattened
+from themis_server.query.execution.text_scores import cached_tokenizer, relevance
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.scatter.searches import ClusterStatistics
-from themis_server.query.store import Collection, TermStatistics
 from themis_server.query.values.arrays import key_of
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
-from themis_server.query.values.relevance import FACTOR_MAX, RRF_K, RelevanceFormula, reciprocal_rank_fusion, term_list
-
-_CACHE_SIZE: Final = 64
+from themis_server.query.values.relevance import FACTOR_MAX, RRF_K, RelevanceFormula, reciprocal_rank_fusion
 
 
 @function(
@@ -86,27 +80,14 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True, with
     With `with_scalars`, numbers and Booleans follow the terms.
     """
     if analyzer == IDENTITY:
-        return list(_flatten(value))
+        return list(flattened(value))
     if with_scalars is not False and to_bool(with_scalars):
-        scalars = [one for one in _flatten(value) if isinstance(one, int | float)]
+        scalars = [one for one in flattened(value) if isinstance(one, int | float)]
         return words(run, value, analyzer, with_unaccented) + scalars
     if not to_bool(with_unaccented):
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
-    if value.__class__ is not str:
-        return [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer))]
-    return run.shared("words", _cached_index_terms)(value, check_analyzer(analyzer))
-
-
-def _cached_index_terms() -> Callable[[str, str], list[str]]:
-    return lru_cache(_CACHE_SIZE)(index_terms)
-
-
-def _flatten(value: Any) -> Iterator[Any]:
-    if value.__class__ is list:
-        for element in value:
-            yield from _flatten(element)
-    else:
-        yield value
+    words_of = cached_tokenizer(run)
+    return [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer), words_of)]
 
 
 @function(
@@ -128,7 +109,7 @@ def phrase(run: Run, text: Any, part: Any, *others_and_analyzer: Any) -> Any:
         return False if positions is not None else None
     last = positions[-1][0]
     for item in strings_in(text):
-        found = terms_by_position(item, analyzer)
+        found = terms_by_position(item, analyzer, cached_tokenizer(run))
         for start in range(len(found) - last):
             if all([word in found[start + at] for at, word in positions]):
                 return True
@@ -139,7 +120,7 @@ def _phrase_terms(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, 
     """Return the terms of a phrase with their positions; None if it is invalid."""
     found: list[tuple[int, str]] = []
     at = 0
-    for part in _flatten(parts):
+    for part in flattened(parts):
         if part.__class__ is str:
             for word in query_terms(part, analyzer):
                 found.append((at, word))
@@ -150,6 +131,38 @@ def _phrase_terms(run: Run, parts: list[Any], analyzer: str) -> list[tuple[int, 
             warn_invalid(run, "PHRASE", "a phrase must consist of strings and non-negative numbers of words to skip")
             return None
     return found
+
+
+@function(
+    "MATCH_TEXT",
+    examples={
+        'MATCH_TEXT("Wireless headphones", "wireles headph", {operator: "and"})': "true",
+        'MATCH_TEXT(["Big TV", "in black"], "television", {synonyms: [["tv", "television"]]})': "true",
+        'MATCH_TEXT("red wine glass", "glass -wine")': "false",
+    },
+)
+def match_text(run: Run, values: Any, text: Any, options: Any = None) -> bool:
+    """Return whether a string, or an array of fields, matches a text as typed into a search box.
+
+    In a SEARCH it uses the inverted index, and BM25 ranks exact matches first.
+    """
+    fields = values if values.__class__ is list else [values]
+    box = search_box(run, text, options)
+    query = box.clause(tuple(map(str, range(len(fields))))).query
+    return query is not None and DocumentTexts(lambda at: fields[int(at)], cached_tokenizer(run)).matches(query)
+
+
+@function(
+    "HIGHLIGHT",
+    examples={
+        'HIGHLIGHT("Cats & running dogs", "dog runs")': '["Cats &amp; <mark>running</mark> <mark>dogs</mark>"]',
+        'HIGHLIGHT("one two three four", "four", {fragmentSize: 10})': '["three <mark>four</mark>"]',
+    },
+)
+def highlight_(run: Run, value: Any, text: Any, options: Any = None) -> list[str]:
+    """Return the fragments of a string or array that MATCH_TEXT finds, as escaped HTML with the matches marked."""
+    box = search_box(run, text, options)
+    return highlight(value, list(box.sought()), box.options.fragment_size, box.options.fragments)
 
 
 @function("BM25", pure=False)
@@ -196,68 +209,8 @@ def _is_factor(value: Any) -> bool:
     return isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value <= FACTOR_MAX
 
 
-class ScoredField(NamedTuple):
-    """The SEARCH terms for one attribute, and a document's terms in it."""
-
-    collection: str
-    path: list[PathStep]
-    analyzer: str
-    document_terms: list[str]
-    """The document's terms."""
-    query_terms: Any
-    """A query term or an array of them."""
-    boost: Any
-
-
 def _score(run: Run, document: list[list[Any]], formula: RelevanceFormula) -> Any:
-    score = 0.0
-    for field in [ScoredField(*item) for item in document]:
-        # Only stored strings are terms, and have statistics.
-        searched, length = term_list(field.query_terms), len(field.document_terms)
-        if field.analyzer == IDENTITY:
-            length = len(term_list(field.document_terms))
-        if not length or not searched or field.path[0] in SYSTEM_ATTRIBUTES:
-            continue
-        counts = term_statistics(run, field.collection, field.path, field.analyzer)
-        if isinstance(counts, ClusterStatistics):
-            counts.load(searched)
-        for word in searched:
-            if count := field.document_terms.count(word):
-                weight = to_number(field.boost) * formula.weight(counts.document_count, counts.document_frequency(word))
-                try:
-                    score += float(formula.score(weight, count, length, counts.token_count / counts.document_count))
-                except ZeroDivisionError:
-                    return run.warn(Number.DIVISION_BY_ZERO, f"{formula.name}: these values of k and b divide by zero")
-    return finite(run, score, formula.name)
-
-
-def term_statistics(run: Run, name: str, path: list[PathStep], analyzer: str) -> TermStatistics:
-    """Return the term statistics of a collection's attribute, computed once per query."""
-
-    def count() -> TermStatistics:
-        collection = run.store.collection(name)
-        assert collection is not None
-        indexed = run.store.term_statistics(collection, attribute := path_name(path), analyzer)
-        return _ScannedTermStatistics(run, collection, attribute, analyzer) if indexed is None else indexed
-
-    return run.shared(("words", name, *path, analyzer), count)
-
-
-class _ScannedTermStatistics:
-    """`TermStatistics` computed by a full scan."""
-
-    def __init__(self, run: Run, collection: Collection, attribute: str, analyzer: str) -> None:
-        self.document_count = self.token_count = 0
-        self._having: Counter[str] = Counter()
-        read = PathReader([attribute])
-        for page in scan_pages(run, collection):
-            for (value,) in map(read.row, [stored for _, stored in page]):
-                found = [word for text in strings_in(value) for word in index_terms(text, analyzer)]
-                if found:
-                    self.document_count += 1
-                    self.token_count += len(found)
-                    self._having.update(set(found))
-
-    def document_frequency(self, term: str) -> int:
-        """Return the number of documents that contain a term."""
-        return self._having[term]
+    try:
+        return finite(run, relevance(run, formula, document), formula.name)
+    except ZeroDivisionError:
+        return run.warn(Number.DIVISION_BY_ZERO, f"{formula.name}: these values of k and b divide by zero")

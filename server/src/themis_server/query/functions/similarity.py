@@ -42,6 +42,20 @@ def levenshtein_distance(run: Run, text1: Any, text2: Any) -> Any:
     return _distance(one, two)
 
 
+@function(
+    "LEVENSHTEIN_MATCH",
+    examples={'LEVENSHTEIN_MATCH("trial", "trail", 1)': "true", 'LEVENSHTEIN_MATCH("foobar", "bar", 2)': "false"},
+)
+def levenshtein_match(run: Run, text: Any, target: Any, distance: Any) -> Any:
+    """Return whether the edit distance of two strings is at most `distance`. In a SEARCH it applies to each term."""
+    if not isinstance(distance, int | float) or isinstance(distance, bool):
+        return warn_invalid(run, "LEVENSHTEIN_MATCH", "the distance must be a number")
+    one, two = to_string(text), to_string(target)
+    if abs(len(one) - len(two)) > distance or len(set(one).difference(two)) > distance:
+        return False
+    return levenshtein_distance(run, one, two) <= distance
+
+
 def _distance(one: str, two: str) -> int:
     """Return the unrestricted Damerau-Levenshtein distance."""
     infinity = len(one) + len(two)

@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
+from themis_server.indexes.fulltext.analyzers import IDENTITY, TEXT_ANALYZERS
 from themis_server.query.optimizer.searches import SearchSite, add_searches
-from themis_server.query.planner.document_paths import path_of, stored_path_name
+from themis_server.query.planner.analysis import needs_element, used_variables
+from themis_server.query.planner.document_paths import stored_path_name
 from themis_server.query.planner.steps import FullTextMatch, Scan, Step
-from themis_server.query.tree import Array, Binary, Call, Literal, Node, Quantified
+from themis_server.query.tree import Array, Binary, Call, Current, Literal, Match, Node, Quantified, Unary
 from themis_server.query.walk import nodes
 
-_TEXT_ANALYZERS: Final = frozenset(ANALYZERS) - {IDENTITY}
 _BM25_K: Final = 1.2
 _BM25_B: Final = 0.75
 
@@ -45,7 +45,7 @@ def select_fulltext_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step
 
 def _with_search(site: SearchSite) -> Scan | None:
     required = [found for one in site.conditions if (found := _required_terms(one, site)) is not None]
-    if not required:
+    if all(map(_is_negation, required)):
         return None
     attributes = tuple(dict.fromkeys([name for item in required for name in _attributes(item)]))
     fulltext = FullTextMatch(attributes, Array(items=(Literal(value="every"), *required)))
@@ -58,7 +58,8 @@ def _with_search(site: SearchSite) -> Scan | None:
 def decided_filters(site: SearchSite) -> list[Node]:
     """Return the filters that the postings decide exactly; none if that leaves another to analyze texts."""
     textual = [one for one in site.filters if any(map(analyzes_text, nodes(one)))]
-    return textual if all(_is_decided(one, site) for one in textual) else []
+    is_decided = all(_is_decided(one, site) for one in textual) and _with_search(site) is not None
+    return textual if is_decided else []
 
 
 def analyzes_text(node: Node) -> bool:
@@ -66,23 +67,28 @@ def analyzes_text(node: Node) -> bool:
     match node:
         case Call("WORDS", (_, Literal(analyzer), *_)):
             return analyzer != IDENTITY
-    return isinstance(node, Call) and node.name in ("WORDS", "PHRASE")
+    return isinstance(node, Call) and node.name in ("WORDS", "PHRASE", "MATCH_TEXT")
 
 
 def _is_decided(node: Node, site: SearchSite) -> bool:
     if isinstance(node, Binary) and node.operator in ("&&", "||"):
         return _is_decided(node.left, site) and _is_decided(node.right, site)
-    return not isinstance(node, Call) and _required_terms(node, site) is not None
+    if isinstance(node, Unary) and node.operator == "!":
+        return _is_decided(node.operand, site)
+    return _required_terms(node, site) is not None
+
+
+def _is_negation(required: Node) -> bool:
+    return isinstance(required, Array) and getattr(required.items[0], "value", None) == "none"
 
 
 def _attributes(required: Node) -> Iterator[str]:
-    assert isinstance(required, Array)
-    kind, *rest = required.items
-    if isinstance(kind, Literal) and kind.value in ("every", "some"):
-        for item in rest:
-            yield from _attributes(item)
-    else:
-        yield str(getattr(rest[0], "value", ""))
+    match required:
+        case Array((Literal("every" | "some" | "none"), *parts)):
+            for part in parts:
+                yield from _attributes(part)
+        case Array((_, Array(names), *_)):
+            yield from (str(name.value) for name in names if isinstance(name, Literal))
 
 
 def _required_terms(node: Node, site: SearchSite) -> Node | None:
@@ -95,33 +101,44 @@ def _required_terms(node: Node, site: SearchSite) -> Node | None:
                 return None
             kind = Literal(value="every" if operator == "&&" else "some")
             return Array(items=(kind, *known)) if known else None
-        case Binary("IN", term, words):
-            return _terms_in("ANY", Array(items=(site.definition(term),)), words, site)
+        case Unary("!", operand) if _is_decided(operand, site):
+            return _negated(_required_terms(operand, site))
+        case Binary("IN" | "NOT IN" as operator, term, words):
+            having = _terms_in("ANY", words, site, Array(items=(site.definition(term),)))
+            return having if operator == "IN" else _negated(having)
         case Quantified("ANY" | "ALL" as quantifier, _, "IN", terms, words):
-            return _terms_in(quantifier, site.definition(terms), words, site)
-        case Call("PHRASE", (text, _, *_, analyzer)):
-            return _term_match("PHRASE", text, analyzer, Array(items=node.arguments[1:-1]), site)
+            return _terms_in(quantifier, words, site, site.definition(terms))
+        case Match(words, "ANY", _, _, Call("STARTS_WITH", (Current(), prefix))) if not needs_element(prefix):
+            return _terms_in("PREFIX", words, site, site.definition(prefix))
+        case Match(words, "ANY", _, _, Call("LEVENSHTEIN_MATCH", (Current(), *sought))):
+            if not any(map(needs_element, sought)):
+                return _terms_in("FUZZY", words, site, *map(site.definition, sought))
+        case Call("PHRASE", (text, _, *_, Literal(analyzer) as named)) if analyzer in TEXT_ANALYZERS:
+            return _clause("PHRASE", [text], site, named, Array(items=node.arguments[1:-1]))
+        case Call("MATCH_TEXT", (Array(fields), text, options)):
+            return _clause("TEXT", fields, site, site.definition(text), site.definition(options))
     return None
 
 
-def _terms_in(kind: str, terms: Node, words: Node, site: SearchSite) -> Node | None:
+def _negated(required: Node | None) -> Node | None:
+    return None if required is None else Array(items=(Literal(value="none"), required))
+
+
+def _terms_in(kind: str, words: Node, site: SearchSite, *sought: Node) -> Node | None:
     match words:
-        case Call("WORDS", (text, analyzer) | (text, analyzer, Literal(True), Literal(True))):
-            return _term_match(kind, text, analyzer, terms, site)
+        case Call("WORDS", (text, Literal(analyzer) as named, *flags)) if analyzer in TEXT_ANALYZERS:
+            # With scalars, only a comparison of terms notices that the index lacks them.
+            has_scalars = kind in ("ANY", "ALL") and [getattr(flag, "value", None) for flag in flags] == [True, True]
+            return _clause(kind, [text], site, named, *sought) if has_scalars or not flags else None
     return None
 
 
-def _term_match(kind: str, text: Node, analyzer: Node, terms: Node, site: SearchSite) -> Node | None:
-    """Encode that a path must contain terms; None if they are not known when the loop starts."""
-    name = stored_path_name(text, site.scan.variable)
-    if (
-        name is None
-        or not isinstance(analyzer, Literal)
-        or analyzer.value not in _TEXT_ANALYZERS
-        or not site.is_known(terms)
-    ):
+def _clause(kind: str, fields: Sequence[Node], site: SearchSite, *arguments: Node) -> Node | None:
+    """Encode what some paths must contain; None if that is not known when the loop starts."""
+    names = [stored_path_name(field, site.scan.variable) for field in fields]
+    if not names or None in names or not site.is_known(*arguments):
         return None
-    return Array(items=(Literal(value=kind), Literal(value=name), analyzer, terms))
+    return Array(items=(Literal(value=kind), Array(items=tuple(map(Literal, names))), *arguments))
 
 
 def _ranked(fulltext: FullTextMatch, key: Node, site: SearchSite, limit: int) -> FullTextMatch:
@@ -131,11 +148,10 @@ def _ranked(fulltext: FullTextMatch, key: Node, site: SearchSite, limit: int) ->
             weights: list[Node] = []
             for field in fields:
                 match field:
-                    case Array((_, _, analyzer, Call("WORDS", (text, _)), terms, boost)) if path_of(
-                        text, site.scan.variable
-                    ) and site.is_known(terms, boost):
-                        if (path := stored_path_name(text, site.scan.variable)) is not None:
-                            weights.append(Array(items=(Literal(value=path), analyzer, terms, boost)))
+                    case Array((_, clause, boost, values)) if site.is_known(clause, boost) and used_variables(
+                        values
+                    ) == {site.scan.variable.id}:
+                        weights.append(Array(items=(clause, boost)))
                     case _:
                         return fulltext
             if name == "BM25":

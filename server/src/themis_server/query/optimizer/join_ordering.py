@@ -21,7 +21,7 @@ _ORDER_INSENSITIVE: Final = frozenset(
     | {"DECIMAL_SUM"}
 )
 _KEYS: Final = frozenset({"_key", "_id"})
-_SEARCHES: Final = frozenset({"PHRASE", "WORDS"})
+_SEARCHES: Final = frozenset({"MATCH_TEXT", "PHRASE", "WORDS"})
 
 
 def order_joins(block: Block, count: Callable[[Collection], int]) -> Block:

@@ -10,7 +10,7 @@ for the scorers, BM25 and TFIDF.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, Final, NamedTuple
 from typing import Literal as OneOf
 
@@ -21,7 +21,7 @@ from themis_server.query.errors import Number, QueryError, UnsupportedError
 from themis_server.query.functions.fulltext import check_analyzer
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.constants import ConstantFolder
-from themis_server.query.planner.document_paths import path_of
+from themis_server.query.planner.document_paths import path_of, stored_path_name
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
@@ -34,7 +34,9 @@ from themis_server.query.tree import (
     Index,
     Literal,
     Match,
+    Member,
     Node,
+    Object,
     Quantified,
     Unary,
 )
@@ -71,7 +73,7 @@ class SearchTranslator:
         self._resolve = resolve
         self._constant = constant
         self._query_terms: dict[int, list[Node]] = {}
-        """For the documents of a variable, what is looked for in them (see `functions.fulltext.ScoredField`)."""
+        """For the documents of a variable, what is looked for in them (see `execution.text_scores.relevance`)."""
 
     def filter(self, condition: Node, variable: Variable, collection: Collection) -> Node:
         """Translate the SEARCH condition of a loop variable into a filter condition."""
@@ -112,15 +114,37 @@ class SearchTranslator:
             case Binary() | Quantified():
                 return self._comparison(node, context)
             case Call("LEVENSHTEIN_MATCH", (text, term, distance)):
-                terms, query_terms = self._terms(self._operand(text, context), context), self._resolve(term)
-                between = Call(name="LEVENSHTEIN_DISTANCE", arguments=(Current(), query_terms), at=node.at)
-                near = Binary(operator="<=", left=between, right=self._resolve(distance), at=node.at)
-                return Match(of=terms, where=near, at=node.at)
+                text, rest = self._operand(text, context), (self._resolve(term), self._resolve(distance))
+                self._record_pattern("FUZZY", text, rest, context)
+                near = Call(name="LEVENSHTEIN_MATCH", arguments=(Current(), *rest), at=node.at)
+                return Match(of=self._terms(text, context), where=near, at=node.at)
+            case Call("MATCH_TEXT"):
+                return self._search_box(node, context)
             case Call(name) if name in _UNSUPPORTED or name == "LEVENSHTEIN_MATCH":
                 raise UnsupportedError(f"{name} with these arguments is not supported", node.at)
             case Call():
                 return self._call(node, context)
         return self._resolve(node)
+
+    def _search_box(self, node: Call, context: _Context) -> Node:
+        self._check_call(node)
+        first, *rest = node.arguments
+        fields = [self._operand(one, context) for one in (first.items if isinstance(first, Array) else [first])]
+        if not all(stored_path_name(field, context.variable) is not None for field in fields):
+            name = context.variable.name
+            raise QueryError(
+                Number.BAD_PARAMETER,
+                f"in a SEARCH, MATCH_TEXT needs paths such as [{name}.title, {name}.comments[*].text]; "
+                "match system attributes and other expressions in a FILTER",
+                first.at,
+            )
+        text, options = [*map(self._resolve, rest), Literal(value=None)][:2]
+        if context.analyzer != IDENTITY:
+            default = Object(members=(Member(key=Literal(value="analyzer"), value=Literal(value=context.analyzer)),))
+            given = Call(name="NOT_NULL", arguments=(options, Object(members=())))
+            options = Call(name="MERGE", arguments=(default, given), at=node.at)
+        self._record("TEXT", fields, (text, options), context)
+        return Call(name=node.name, arguments=(Array(items=tuple(fields)), text, options), at=node.at)
 
     def _comparison(self, node: Binary | Quantified, context: _Context) -> Node:
         left, right = self._operand(node.left, context), self._operand(node.right, context)
@@ -172,6 +196,8 @@ class SearchTranslator:
             values = self._terms(text, context._replace(analyzer=IDENTITY))
             return Match(of=values, where=self._exists(node, Current(), rest), at=node.at)
         passes = self._check_call(Call(name=node.name, arguments=(Current(), *rest), at=node.at))
+        if node.name == "STARTS_WITH":
+            self._record_pattern("PREFIX", text, rest[:1], context)
         bound = rest[0] if node.name == "IN_RANGE" else None
         return Match(of=self._terms(text, context, bound), where=passes, at=node.at)
 
@@ -253,13 +279,20 @@ class SearchTranslator:
         path = path_of(text, context.variable)
         assert path is not None
         # The whole value at an array position is compared, and not scored.
-        if not context.counts or (context.analyzer == IDENTITY and any(isinstance(step, int) for step in path)):
-            return
-        steps = Array(items=tuple([Literal(value=step) for step in path]))
-        known: tuple[Node, ...] = (Literal(value=context.collection.name), steps, Literal(value=context.analyzer))
-        self._query_terms[context.variable.id].append(
-            Array(items=(*known, self._terms(text, context), query_terms, context.boost))
-        )
+        if context.analyzer != IDENTITY or not any(isinstance(step, int) for step in path):
+            self._record("SCORED", [text], (Literal(value=context.analyzer), query_terms), context)
+
+    def _record_pattern(self, kind: str, text: Node, arguments: Sequence[Node], context: _Context) -> None:
+        if context.analyzer != IDENTITY:
+            self._record(kind, [text], (Literal(value=context.analyzer), *arguments), context)
+
+    def _record(self, kind: str, fields: Sequence[Node], arguments: Sequence[Node], context: _Context) -> None:
+        """Record a clause for the scorers. Only stored strings are terms, and have statistics."""
+        names = [stored_path_name(field, context.variable) for field in fields]
+        if context.counts and None not in names:
+            clause = Array(items=(Literal(value=kind), Array(items=tuple(map(Literal, names))), *arguments))
+            items = Literal(value=context.collection.name), clause, context.boost, Array(items=tuple(fields))
+            self._query_terms[context.variable.id].append(Array(items=items))
 
 
 def _is_searchable(node: Node, variable: Variable, compared: Node | None) -> bool:

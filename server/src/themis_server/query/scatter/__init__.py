@@ -8,5 +8,6 @@ A query gets the same documents in the same order as if every shard were local.
     selection    evaluates those on the node that has the documents
     read_ahead   batches the probes of a loop's rows
     searches     full-text and vector search over all nodes
+    text_queries full-text queries and term statistics between nodes
     short_reads  prefers probes to fragments while few documents match
 """

@@ -8,30 +8,42 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import partial
-from itertools import chain, repeat
+from functools import lru_cache, partial
+from itertools import chain, islice, repeat
 from typing import Any, Final, NamedTuple
 
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.indexes.fulltext.analyzers import index_terms, strings_in
+from themis_server.indexes.fulltext.analyzers import is_unstemmed, tokenize
+from themis_server.indexes.fulltext.inverted_index import Field
+from themis_server.indexes.fulltext.terms import Term
 from themis_server.indexes.paths import PathReader, is_plain
+from themis_server.query.execution.text_clauses import DocumentTexts, weights_by_field, with_totals
 from themis_server.query.run import Stats
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.scatter.search_predicates import SentPredicate, sent
+from themis_server.query.scatter.text_queries import (
+    ClusterStatistics,
+    decode_query,
+    encode_query,
+    local_counts,
+    scanned_counts,
+    with_plain_terms,
+)
 from themis_server.query.store import (
-    AllOf,
     AnyOf,
     Collection,
     ColumnBatch,
+    MatchBonus,
     Predicate,
     SearchFilter,
-    Store,
     TermMatch,
     TermWeight,
     TextQuery,
+    TextWeight,
     VectorQuery,
+    term_matches,
 )
 from themis_server.query.values.nearness import WORST, nearness_of
 from themis_server.query.values.relevance import RelevanceFormula
@@ -56,9 +68,12 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
 
     collection: Collection
     terms: TermMatch | None = None
+    fields: Sequence[TermMatch] = ()
+    """Like `terms`, for several fields."""
     text: Any = None
     formula: RelevanceFormula | None = None
     weights: Sequence[TermWeight] = ()
+    bonuses: Sequence[tuple[Any, float]] = ()
     vector: tuple[str, Sequence[float], str, float] | None = None
     wanted: int | None = None
     uuids: Sequence[bytes] | None = None
@@ -88,30 +103,6 @@ class _Row(msgspec.Struct, frozen=True, omit_defaults=True):
 _decode_rows: Final = exact_json.decoder(list[_Row])
 
 
-class ClusterStatistics:
-    """The `TermStatistics` of all nodes. Each number is kept once loaded, so that a query scores consistently."""
-
-    def __init__(self, counts_of: Callable[[Sequence[str]], Sequence[int]]) -> None:
-        self._counts_of = counts_of
-        self._frequencies: dict[str, int] = {}
-        self.document_count = self.token_count = 0
-
-    def load(self, terms: Iterable[Any]) -> None:
-        """Gather the frequencies of some terms in one round."""
-        missing = list({term for term in terms if term.__class__ is str and term not in self._frequencies})
-        if missing or not self.document_count:
-            documents, tokens, *frequencies = self._counts_of(missing)
-            if not self.document_count:
-                self.document_count, self.token_count = documents, tokens
-            self._frequencies.update(zip(missing, frequencies, strict=True))
-
-    def document_frequency(self, term: str) -> int:
-        """Return the number of documents that contain a term."""
-        if term not in self._frequencies:
-            self.load([term])
-        return self._frequencies[term]
-
-
 class ClusterSearch:
     """The search methods of a `Store`, on the coordinator."""
 
@@ -137,37 +128,61 @@ class ClusterSearch:
         """Return the statistics of an attribute, which the caller must `load`."""
         if not self._can_search(collection, [attribute]):
             return None
-        counts_of = partial(self._counts, collection, attribute, analyzer)
-        return self._statistics.setdefault((collection.id, attribute, analyzer), ClusterStatistics(counts_of))
+        return self._statistics_of(collection, Field(attribute, analyzer))
 
-    def _counts(self, collection: Collection, attribute: str, analyzer: str, terms: Sequence[str]) -> list[int]:
-        rows = self._run(_Task(collection, terms=TermMatch(attribute, analyzer, terms, 0)))
-        return list(map(sum, zip(*[row.counts for row in rows], strict=True)))
+    def _statistics_of(self, collection: Collection, field: Field) -> ClusterStatistics:
+        counts_of = partial(self._counts, collection, field)
+        return self._statistics.setdefault((collection.id, *field), ClusterStatistics(counts_of))
+
+    def _counts(self, collection: Collection, field: Field, terms: Sequence[Term]) -> list[int]:
+        wanted = TermMatch(*field, terms, 0)
+        if self._has_old_nodes and (is_unstemmed(field.analyzer) or not all(isinstance(one, str) for one in terms)):
+            return scanned_counts(self._store, collection, wanted)
+        return _sums(self._run(_Task(collection, terms=wanted)))
+
+    def _load_statistics(self, collection: Collection, weights: Sequence[TextWeight]) -> None:
+        """Gather those of all fields in one round."""
+        wanted = [
+            TermMatch(*field, missing, 0)
+            for field, group in weights_by_field(weights).items()
+            if (missing := self._statistics_of(collection, field).missing([one.term for one in group])) is not None
+        ]
+        counts = iter(_sums(self._run(_Task(collection, fields=wanted))) if wanted else ())
+        for attribute, analyzer, terms, _ in wanted:
+            self._statistics_of(collection, Field(attribute, analyzer)).add(terms, list(islice(counts, 2 + len(terms))))
 
     def fulltext_search(
         self,
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.fulltext_search`."""
-        if not self._can_search(collection, _attributes(query)):
+        leaves = list(term_matches(query, *weights))
+        if not self._can_search(collection, [one.attribute for one in leaves]):
             return None
-        weighted = []
-        for weight in weights:
-            statistics = self.term_statistics(collection, weight.attribute, weight.analyzer)
-            if statistics is None:
-                return None
-            statistics.load([other.term for other in weights if other[:2] == weight[:2]])
-            if statistics.document_count:
-                frequency = statistics.document_frequency(weight.term)
-                weighted.append(weight._replace(totals=(statistics.document_count, statistics.token_count, frequency)))
-        wanted = None if formula is None else _FIRST_HITS
-        return self._search(
-            _Task(collection, text=_plain(query), formula=formula, weights=weighted, wanted=wanted), where
+        if not self._has_old_nodes:
+            self._load_statistics(collection, weights)
+        elif (
+            (plain := with_plain_terms(query)) is None
+            or any(is_unstemmed(one.analyzer) for one in leaves)
+            or not all(isinstance(one, TermWeight) and isinstance(one.term, str) for one in weights)
+        ):
+            return None
+        else:
+            query = plain
+        weighted = with_totals(weights, partial(self._statistics_of, collection))
+        task = _Task(
+            collection,
+            text=encode_query(query),
+            formula=formula,
+            weights=[one for one in weighted if isinstance(one, TermWeight)],
+            bonuses=[(encode_query(one.query), one.boost) for one in weighted if isinstance(one, MatchBonus)],
+            wanted=None if formula is None else _FIRST_HITS,
         )
+        return self._search(task, where)
 
     def fulltext_columns(
         self, collection: Collection, query: TextQuery, names: Sequence[str]
@@ -175,7 +190,7 @@ class ClusterSearch:
         """Implement `Store.fulltext_columns`."""
         if self._has_old_nodes or not self._can_search(collection, ()):
             return None
-        rows = self._run(_Task(collection, text=_plain(query), columns=names))
+        rows = self._run(_Task(collection, text=encode_query(query), columns=names))
         return (_expanded(row.groups, len(names)) for row in rows) if all(row.has_index for row in rows) else None
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
@@ -214,20 +229,8 @@ class ClusterSearch:
             yield from page
 
 
-def _plain(query: TextQuery) -> Any:
-    return query if isinstance(query, TermMatch) else [isinstance(query, AllOf), list(map(_plain, query.of))]
-
-
-def _attributes(query: TextQuery) -> list[str]:
-    return (
-        [query.attribute] if isinstance(query, TermMatch) else [name for one in query.of for name in _attributes(one)]
-    )
-
-
-def _text_query(plain: list[Any]) -> TextQuery:
-    if isinstance(plain[0], str):
-        return TermMatch(*plain)
-    return (AllOf if plain[0] else AnyOf)(list(map(_text_query, plain[1])))
+def _sums(rows: Sequence[_Row]) -> list[int]:
+    return list(map(sum, zip(*[row.counts for row in rows], strict=True)))
 
 
 def run_task(
@@ -236,10 +239,15 @@ def run_task(
     """Yield the rows of a task for the shards of one node."""
     task = msgspec.convert(exact_json.rounded(params), _Task)
     if task.terms is not None:
-        yield _Row(counts=_local_counts(store, task.collection, task.terms))
+        yield _Row(counts=local_counts(store, task.collection, task.terms))
+        return
+    if task.fields:
+        # An empty query opens one index of all the fields, which spares building one for each.
+        store.fulltext_columns(task.collection, AnyOf([TermMatch(*one[:2], (), 1) for one in task.fields]), ())
+        yield _Row(counts=[count for one in task.fields for count in local_counts(store, task.collection, one)])
         return
     if task.columns is not None:
-        columns = store.fulltext_columns(task.collection, _text_query(task.text), task.columns)
+        columns = store.fulltext_columns(task.collection, decode_query(task.text), task.columns)
         yield from [_Row(has_index=False)] if columns is None else (_Row(groups=_grouped(one)) for one in columns)
         return
     where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids)
@@ -248,8 +256,10 @@ def run_task(
         near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, where.predicates, where.uuids)
         batches, score = store.vector_search(task.collection, near), nearness_of(attribute, target, metric)
     else:
-        batches = store.fulltext_search(task.collection, _text_query(task.text), task.formula, task.weights, where)
-        score = partial(_relevance, task.formula, task.weights)
+        weights: list[TextWeight] = [MatchBonus(decode_query(query), boost) for query, boost in task.bonuses]
+        weights += task.weights
+        batches = store.fulltext_search(task.collection, decode_query(task.text), task.formula, weights, where)
+        score = _scorer(task.formula, weights)
     if batches is None:
         yield _Row(has_index=False)
         return
@@ -291,28 +301,14 @@ def _expanded(groups: Sequence[tuple[int, Sequence[Any]]], width: int) -> Column
     return ColumnBatch(sum([count for count, _ in groups]), columns)
 
 
-def _local_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
-    if (found := store.term_statistics(collection, wanted.attribute, wanted.analyzer)) is not None:
-        return [found.document_count, found.token_count, *map(found.document_frequency, wanted.terms)]
-    documents, tokens, having = 0, 0, Counter[str]()
-    for stored in chain.from_iterable(store.scan_values(collection)):
-        terms = _terms(stored, wanted.attribute, wanted.analyzer)
-        documents, tokens = documents + bool(terms), tokens + len(terms)
-        having.update(set(wanted.terms).intersection(terms))
-    return [documents, tokens, *[having[term] for term in wanted.terms]]
+def _scorer(formula: RelevanceFormula | None, weights: Sequence[TextWeight]) -> Callable[[bytes], float]:
+    if formula is None:
+        return lambda _: 0.0
+    names = list({one.attribute for one in term_matches(*weights)})
+    read, words_of = PathReader(names).row, lru_cache(len(names))(tokenize)
 
+    def score(stored: bytes) -> float:
+        values = dict(zip(names, read(stored), strict=True))
+        return DocumentTexts(values.__getitem__, words_of).relevance(formula, weights)
 
-def _terms(stored: bytes, attribute: str, analyzer: str) -> list[str]:
-    (value,) = PathReader([attribute]).row(stored)
-    return [term for text in strings_in(value) for term in index_terms(text, analyzer)]
-
-
-def _relevance(formula: RelevanceFormula | None, weights: Sequence[TermWeight], stored: bytes) -> float:
-    score, fields = 0.0, {field: _terms(stored, *field) for field in {weight[:2] for weight in weights}}
-    for attribute, analyzer, term, boost, totals in weights:
-        terms = fields[attribute, analyzer]
-        if formula is not None and totals is not None and (occurrences := terms.count(term)):
-            documents, tokens, frequency = totals
-            weight = boost * formula.weight(documents, frequency)
-            score += float(formula.score(weight, occurrences, len(terms), tokens / documents))
     return score

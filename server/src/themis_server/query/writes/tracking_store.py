@@ -28,8 +28,8 @@ from themis_server.query.store import (
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
-    TermWeight,
     TextQuery,
+    TextWeight,
     VectorQuery,
 )
 from themis_server.query.transactions.earlier_writes import EarlierWrites
@@ -440,7 +440,7 @@ class TrackingStore:
         collection: Collection,
         query: TextQuery,
         formula: RelevanceFormula | None,
-        weights: Sequence[TermWeight],
+        weights: Sequence[TextWeight],
         where: SearchFilter,
     ) -> _Batches | None:
         """Read the entities that match a full-text query."""

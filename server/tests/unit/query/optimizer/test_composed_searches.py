@@ -201,8 +201,9 @@ def test_a_search_without_terms_reads_nothing(store: MemoryStore, search: str, r
         ("['topic1', null] ALL IN a.body", 0, False),
         ("a.body == REVERSE(['topic1'])", 0, False),
         ("a.body == 'topic1' AND TOKENS('', 'text_en') ALL IN a.body", 15, True),
-        ("a.body == 'topic1' AND a.body != 'filler'", 1, True),
-        ("PHRASE(a.body, 'filler topic1')", 0, True),
+        ("a.body == 'topic1' AND a.body != 'filler'", 1, False),
+        ("PHRASE(a.body, 'filler topic1')", 0, False),
+        ("PHRASE(a.body, 'filler', 1, 'topic1')", 0, True),
     ],
 )
 def test_postings_count_the_matches(store: MemoryStore, condition: str, count: int, is_read: bool) -> None:

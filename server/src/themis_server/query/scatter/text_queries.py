@@ -1,0 +1,92 @@
+"""Full-text queries on their way to other nodes, and the term statistics that those send back."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from itertools import chain
+from typing import Any
+
+import msgspec
+
+from themis_server.indexes.fulltext.terms import AnalyzedText, Phrase, Term
+from themis_server.indexes.paths import PathReader
+from themis_server.query.store import AllOf, AnyOf, Collection, NoneOf, Store, TermMatch, TextQuery
+
+
+def encode_query(query: TextQuery) -> Any:
+    """Return a query as JSON arrays. An operator is true for `AllOf`, false for `AnyOf` and null for `NoneOf`."""
+    if isinstance(query, TermMatch):
+        return query
+    return [None if isinstance(query, NoneOf) else isinstance(query, AllOf), list(map(encode_query, query.of))]
+
+
+def decode_query(plain: list[Any]) -> TextQuery:
+    """Reverse `encode_query`."""
+    if isinstance(plain[0], str):
+        return msgspec.convert(plain, TermMatch)
+    return (NoneOf if plain[0] is None else AllOf if plain[0] else AnyOf)(list(map(decode_query, plain[1])))
+
+
+def with_plain_terms(query: TextQuery) -> TextQuery | None:
+    """Return a query for release 0.6 that finds at least the same documents; None if it would need a scan."""
+    if isinstance(query, TermMatch):
+        if query.min_matches == len(query.terms):
+            words = [term.terms if isinstance(term, Phrase) else [term] for term in query.terms]
+            terms = list(dict.fromkeys(chain.from_iterable(words)))
+            query = query._replace(terms=terms, min_matches=len(terms))
+        return query if all(isinstance(term, str) for term in query.terms) else None
+    if isinstance(query, NoneOf):
+        return None
+    known = [part for part in map(with_plain_terms, query.of) if part is not None]
+    is_narrow = bool(known) if isinstance(query, AllOf) else len(known) == len(query.of)
+    return type(query)(known) if is_narrow else None
+
+
+class ClusterStatistics:
+    """The `TermStatistics` of all nodes. Each number is kept once loaded, so that a query scores consistently."""
+
+    def __init__(self, counts_of: Callable[[Sequence[Term]], Sequence[int]]) -> None:
+        self._counts_of = counts_of
+        self._frequencies: dict[Term, int] = {}
+        self._is_loaded = False
+        self.document_count = self.token_count = 0
+
+    def missing(self, terms: Iterable[Term]) -> list[Term] | None:
+        """Return the terms whose frequencies are unknown; None if nothing needs to be asked."""
+        unknown = list(dict.fromkeys([term for term in terms if term not in self._frequencies]))
+        return unknown if unknown or not self._is_loaded else None
+
+    def add(self, terms: Sequence[Term], counts: Sequence[int]) -> None:
+        """Keep the sums of the `local_counts` of all nodes."""
+        documents, tokens, *frequencies = counts
+        if not self.document_count:
+            self.document_count, self.token_count = documents, tokens
+        self._frequencies.update(zip(terms, frequencies, strict=True))
+        self._is_loaded = True
+
+    def load(self, terms: Iterable[Term]) -> None:
+        """Gather the frequencies of some terms in one round."""
+        if (missing := self.missing(terms)) is not None:
+            self.add(missing, self._counts_of(missing))
+
+    def document_frequency(self, term: Term) -> int:
+        """Return the number of documents that contain a loaded term."""
+        return self._frequencies[term]
+
+
+def local_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
+    """Return the documents and tokens of a field on one node, and the document frequency of each term."""
+    if (found := store.term_statistics(collection, wanted.attribute, wanted.analyzer)) is not None:
+        return [found.document_count, found.token_count, *map(found.document_frequency, wanted.terms)]
+    return scanned_counts(store, collection, wanted)
+
+
+def scanned_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
+    """Like `local_counts`, from all documents of a store."""
+    documents, tokens, having, read = 0, 0, Counter[Term](), PathReader([wanted.attribute]).row
+    for stored in chain.from_iterable(store.scan_values(collection)):
+        text = AnalyzedText(read(stored), wanted.analyzer)
+        documents, tokens = documents + bool(text.terms), tokens + len(text.terms)
+        having.update(filter(text.frequency, wanted.terms))
+    return [documents, tokens, *[having[term] for term in wanted.terms]]
