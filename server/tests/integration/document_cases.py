@@ -39,6 +39,11 @@ def _sequence_at(value: object, *, same_key: bool = False) -> Any:
     return make
 
 
+def _without_such_vectors(stage: Stage) -> Call:
+    stage.client.call("writeDocuments", upsert(), expect=200)
+    return call({**DOCS, "query": "", "vector": [1], "vector_field": "nothing"})
+
+
 _WRITES: list[tuple[int | str, Any]] = [
     (200, lambda _: call(upsert())),
     (200, lambda _: call({**DOCS, "op": "delete_where", "filter": {"a": "none"}})),
@@ -61,6 +66,7 @@ DOCUMENT_CASES = [
     Case("readDocuments", "integer_out_of_range", lambda _: call({**DOCS, "op": "count", "filter": {"a": 1 << 64}})),
     Case("search", 200, lambda _: call({**DOCS, "query": "", "facets": ["a"], "limit": 1})),
     Case("search", "integer_out_of_range", lambda _: call({**DOCS, "query": "", "filter": {"a": 1 << 64}})),
+    Case("search", "query_failed", _without_such_vectors),
     Case("search", "namespace_not_found", lambda _: call({**DOCS, "query": "", "namespace": "nowhere"})),
     Case("search", "collection_not_found", lambda _: call({**DOCS, "query": "", "collection": "nothing"})),
     Case("queryInTransaction", "invalid_cursor", lambda _: call({"read": BAD_CURSOR})),

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import chain
 from operator import itemgetter
-from typing import Any, Final, Literal, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from themis_server.coordinator.document_filters import as_aql, parse, with_matching
 from themis_server.coordinator.generated_queries import GeneratedQueries
+from themis_server.coordinator.search.request import CANDIDATES, Metric
+from themis_server.coordinator.search.statement import MEASURES
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
@@ -18,25 +20,15 @@ from themis_server.query.errors import Number
 from themis_server.query.execution.vector_search import DEFAULT_RECALL
 from themis_server.query.filters.conditions import Condition
 from themis_server.query.filters.elements import ArrayMatching
-from themis_server.query.store import VectorQuery
 from themis_server.query.values.relevance import reciprocal_rank_fusion
 from themis_server.security.rights import Principal
 
 __all__ = ["DEFAULT_RECALL", "Metric", "TextQuery", "VectorSearch"]
 
-Metric = Literal["cosine", "dot", "l2"]
-
 _VECTOR_MODEL: Final = "vector"
-_METRICS: Final = {"cosine": "cosine", "dot": "product", "l2": "distance"}
-_MEASURES: Final = {
-    "cosine": ("APPROX_NEAR_COSINE(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
-    "product": ("APPROX_NEAR_INNER_PRODUCT(d.@by, @embedding, {recall: @recall})", "DESC", "near"),
-    "distance": ("APPROX_NEAR_L2(d.@by, @embedding, {recall: @recall})", "ASC", "1 / (1 + near)"),
-}
-"""For each metric: the AQL measure, the sort direction, and a score that is higher for nearer vectors."""
 _VECTOR_QUERY: Final = """\
 FOR d IN @@where{filters}
-  LET near = {measure}
+  LET near = {function}(d.@by, @embedding, {{recall: @recall}})
   FILTER IS_NUMBER(near)
   SORT near {direction}
   LIMIT @k
@@ -49,8 +41,16 @@ FOR d IN @@where
   RETURN {{urn: URN(d._id), score: BM25(d), doc: UNSET(d, @by)}}"""
 _HAS_VECTOR: Final = "IS_ARRAY(d.@by) && IS_NUMBER(d.@by[0])"
 _HAS_TEXT: Final = "IS_STRING(d.@by) || IS_ARRAY(d.@by) && IS_STRING(FLATTEN(d.@by)[0])"
-_FUSION_CANDIDATES: Final = 50
-"""The fewest candidates taken from each ranking: the best combined result may be at the top of neither."""
+
+
+class _Nearest(NamedTuple):
+    """The vector part of a search."""
+
+    attribute: str
+    target: Sequence[float]
+    metric: Metric
+    limit: int
+    recall: float
 
 
 class TextQuery(NamedTuple):
@@ -109,9 +109,7 @@ class VectorSearch:
         if metric == "cosine" and not any(embedding):
             detail = "cosine similarity is undefined for a zero vector: use the metric l2 or dot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/embedding")
-        near = VectorQuery(
-            attribute, embedding, _METRICS[metric], k if words is None else max(k, _FUSION_CANDIDATES), recall
-        )
+        near = _Nearest(attribute, embedding, metric, k if words is None else max(k, CANDIDATES), recall)
         collections = await self._collections(principal, namespace, collection)
         nearest = _top(
             [await self._search_vectors(principal, item, near, conditions) for item in collections], near.limit
@@ -128,9 +126,7 @@ class VectorSearch:
                 await self._require_texts(principal, collections, name, pointer)
         return _fuse(nearest, text_matches)[:k]
 
-    async def _require_vectors(
-        self, principal: Principal, collections: Sequence[Collection], near: VectorQuery
-    ) -> None:
+    async def _require_vectors(self, principal: Principal, collections: Sequence[Collection], near: _Nearest) -> None:
         """Raise invalid_body if there are documents, but none with a vector that the search could have found."""
         attribute, dimension = near.attribute, len(near.target)
         if await self._first(
@@ -176,11 +172,11 @@ class VectorSearch:
         return None
 
     async def _search_vectors(
-        self, principal: Principal, collection: Collection, near: VectorQuery, conditions: Sequence[Condition]
+        self, principal: Principal, collection: Collection, near: _Nearest, conditions: Sequence[Condition]
     ) -> list[Any]:
         filters, params = as_aql(conditions)
-        measure, direction, score = _MEASURES[near.metric]
-        text = _VECTOR_QUERY.format(filters=filters, measure=measure, direction=direction, score=score)
+        function, direction, score = MEASURES[near.metric]
+        text = _VECTOR_QUERY.format(filters=filters, function=function, direction=direction, score=score)
         params |= _common_params(collection, near) | {"embedding": near.target, "recall": near.recall}
         try:
             return await self._queries.rows(principal, text, params, collection.namespace, prefer_inline=True)
@@ -193,7 +189,7 @@ class VectorSearch:
         self,
         principal: Principal,
         collection: Collection,
-        near: VectorQuery,
+        near: _Nearest,
         conditions: Sequence[Condition],
         words: TextQuery,
     ) -> list[Any]:
@@ -221,7 +217,7 @@ class VectorSearch:
         return found
 
 
-def _common_params(collection: Collection, near: VectorQuery) -> dict[str, Any]:
+def _common_params(collection: Collection, near: _Nearest) -> dict[str, Any]:
     return {"@where": collection.name, "by": near.attribute, "k": near.limit}
 
 

@@ -115,6 +115,10 @@ def _vector(body: models.SearchRequest, limit: int) -> VectorRanking | None:
     if metric == "cosine" and not any(body.vector):
         raise _invalid("cosine similarity is undefined for a zero vector: use the metric l2 or dot", "vector")
     path = parse_path(body.vector_field or _VECTOR_FIELD, "/vector_field")
+    if not all(isinstance(step, str) for step in path):
+        raise _invalid(
+            f"{body.vector_field!r:.100} leads into an array: name an attribute with one vector", "vector_field"
+        )
     return VectorRanking(body.vector, path, metric, body.vector_weight or 1, body.candidates or max(limit, CANDIDATES))
 
 

@@ -16,10 +16,11 @@ from themis_server.coordinator.query_manager import FirstResponse, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.search.defaults import with_defaults
 from themis_server.coordinator.search.request import Search
-from themis_server.coordinator.search.statement import compile_search
+from themis_server.coordinator.search.statement import SAMPLE_SIZE, compile_field_check, compile_search
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action
+from themis_server.query.errors import Number
 from themis_server.security.rights import Principal
 
 
@@ -30,7 +31,7 @@ class _Row(msgspec.Struct):
 
 
 class _Extra(msgspec.Struct):
-    warnings: list[Any]
+    warnings: list[dict[str, Any]]
     stats: dict[str, Any]
 
 
@@ -63,20 +64,38 @@ class SearchRunner:
         """Run a search; `request_of` adds the caller's consistency and the node's limits to its statement."""
         handle = await self._gateway.resolve(search.selection.collection, Action.READ, principal=principal)
         self._gateway.require(Feature.SEARCH)
-        statement = compile_search(with_defaults(search, handle.collection))
+        search = with_defaults(search, handle.collection)
+        statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)
         first = await self._forwarder.run(request, waiter)
         result = _decode_result(first.body)
         (row,), extra = result.results, result.extra
+        warnings = [one for one in extra.warnings if not _is_about_missing_vector(one)]
         if not row.total:
-            extra.warnings += await self._array_warnings.after(statement, request, None)
+            # Only now is a mistake likely enough to be worth more reads.
+            warnings += await self._array_warnings.after(statement, request, None)
+            if search.has_text:
+                check = replace(request_of(compile_field_check(search)), principal=principal)
+                warnings += await self._field_warnings(search, check, waiter)
         response = {
             "hits": row.hits,
             "total": row.total,
             **({"facets": row.facets} if search.facets else {}),
             "aql": statement.text,
             "bind_vars": Raw(request.params),
-            "warnings": extra.warnings,
+            "warnings": warnings,
             "stats": extra.stats,
         }
         return replace(first, body=_encode(response))
+
+    async def _field_warnings(self, search: Search, check: QueryRequest, waiter: WorkerWaiter) -> list[dict[str, Any]]:
+        if msgspec.json.decode((await self._forwarder.run(check, waiter)).body)["results"] != [False]:
+            return []
+        names = ", ".join([repr(field.name) for field in search.fields])
+        message = f"none of the first {SAMPLE_SIZE} documents has a text in {names}: check the paths in fields"
+        return [{"code": Number.BAD_PARAMETER, "message": message}]
+
+
+def _is_about_missing_vector(warning: dict[str, Any]) -> bool:
+    """A document need not have a vector yet. The statement lets it warn, since that makes the query check the path."""
+    return bool(warning["message"].startswith("APPROX_NEAR_") and warning["message"].endswith("expected two arrays"))

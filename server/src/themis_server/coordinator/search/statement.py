@@ -19,6 +19,7 @@ MEASURES: Final = {
     "l2": ("APPROX_NEAR_L2", "ASC", "1 / (1 + near)"),
 }
 """For each metric: the AQL function, the sort direction, and a score that is higher for nearer vectors."""
+SAMPLE_SIZE: Final = 50
 
 
 def compile_search(search: Search) -> DocumentStatement:
@@ -29,6 +30,18 @@ def compile_search(search: Search) -> DocumentStatement:
     params.values["@collection"] = collection.collection
     text = _Compiler(search, filters, params.values).statement()
     return DocumentStatement(collection, text, params.values, "documents", conditions if matching == "checked" else ())
+
+
+def compile_field_check(search: Search) -> DocumentStatement:
+    """Return the statement whose only row says whether any of a few documents has a field; null if there are none."""
+    collection = search.selection.collection
+    params: dict[str, Any] = {"@collection": collection.collection}
+    values = ", ".join(_Compiler(search, "", params).fields())
+    text = (
+        f"RETURN MAX(FOR d IN @@collection LIMIT {SAMPLE_SIZE} "
+        f"RETURN FLATTEN([{values}], 16)[? ANY FILTER IS_STRING(CURRENT)])"
+    )
+    return DocumentStatement(collection, text, params, "documents")
 
 
 class _Compiler:
@@ -42,7 +55,7 @@ class _Compiler:
         search = self._search
         if search.vector is None:
             matches = self._matches()
-            ranked, score = self._by_text() if search.has_text else (f"{matches}\n  SORT d._key", "0")
+            ranked, score = (self._by_text(), "BM25(d)") if search.has_text else (matches, "0")
             self._let("total", f"{matches}\n  COLLECT WITH COUNT INTO n\n  RETURN n")
             total = "FIRST(total)"
         else:
@@ -61,12 +74,12 @@ class _Compiler:
         """Return the loop over the documents `d` that match the text and the filter."""
         if not self._search.has_text:
             return f"FOR d IN @@collection{self._filters}"
-        paths = ", ".join(self._fields())
+        paths = ", ".join(self.fields())
         return f"FOR d IN @@collection\n  SEARCH MATCH_TEXT([{paths}], {self._text()}){self._filters}"
 
-    def _by_text(self) -> tuple[str, str]:
-        """Return those documents best first, and their score. Without the key, ties could be on two pages or none."""
-        return f"{self._matches()}\n  SORT BM25(d) DESC, d._key", "BM25(d)"
+    def _by_text(self) -> str:
+        """Return those documents best first. Ties stay in scan order: a second sort key would read them all."""
+        return f"{self._matches()}\n  SORT BM25(d) DESC"
 
     def _candidates(self, vector: VectorRanking) -> str:
         """Return the query for the best documents by similarity, or by both rankings, with their scores."""
@@ -76,11 +89,11 @@ class _Compiler:
         nearest = (
             f"FOR d IN @@collection{self._filters}\n"
             f"  LET near = {function}({stored}, {target})\n"
-            f"  FILTER IS_NUMBER(near)\n  SORT near {direction}, d._key\n  {limit}"
+            f"  FILTER IS_NUMBER(near)\n  SORT near {direction}\n  {limit}"
         )
         if not self._search.has_text:
             return f"{nearest}\n  RETURN {{document: d, score: {score}}}"
-        self._let("by_text", f"{self._by_text()[0]}\n  {limit}\n  RETURN d")
+        self._let("by_text", f"{self._by_text()}\n  {limit}\n  RETURN d")
         self._let("by_vector", f"{nearest}\n  RETURN d")
         # Reading a document again by its key could find it deleted, or outside the filter.
         self._lines += ["LET found = APPEND(by_text, by_vector)", "LET documents = ZIP(found[*]._key, found)"]
@@ -107,11 +120,12 @@ class _Compiler:
             return ""
         if not search.has_text:
             return ", highlights: {}"
-        fragments = ",\n    ".join([f"HIGHLIGHT({field}, {self._text()})" for field in self._fields()])
+        fragments = ",\n    ".join([f"HIGHLIGHT({field}, {self._text()})" for field in self.fields()])
         names = self._bind("fields", [field.name for field in search.fields])
         return f", highlights: ZIP({names}, [\n    {fragments}])"
 
-    def _fields(self) -> Sequence[str]:
+    def fields(self) -> Sequence[str]:
+        """Return the expressions for the searched paths."""
         return [self._path(f"field{at}", field.path) for at, field in enumerate(self._search.fields)]
 
     def _text(self) -> str:
