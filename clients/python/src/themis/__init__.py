@@ -147,6 +147,9 @@ if TYPE_CHECKING:
     from themis.retry import RetryPolicy as RetryPolicy
     from themis.row_stream import AsyncRowStream as AsyncRowStream
     from themis.row_stream import RowStream as RowStream
+    from themis.search import FacetCount as FacetCount
+    from themis.search import SearchHit as SearchHit
+    from themis.search import SearchResult as SearchResult
     from themis.transaction import AsyncTransaction as AsyncTransaction
     from themis.transaction import AsyncTransactionCollection as AsyncTransactionCollection
     from themis.transaction import Transaction as Transaction
@@ -209,6 +212,7 @@ __all__ = [
     "EntityIterator",
     "EntityNotFound",
     "ErrorCode",
+    "FacetCount",
     "Forbidden",
     "ForeignKey",
     "ForeignKeyDefinition",
@@ -257,6 +261,8 @@ __all__ = [
     "RowStream",
     "Rows",
     "SchemaViolation",
+    "SearchHit",
+    "SearchResult",
     "ServerError",
     "SessionNotReached",
     "ShardChanged",
@@ -340,6 +346,7 @@ _MODULES = {
     "query_result": ["Plan", "QueryWarning", "Rows"],
     "retry": ["RetryBudget", "RetryPolicy"],
     "row_stream": ["AsyncRowStream", "RowStream"],
+    "search": ["FacetCount", "SearchHit", "SearchResult"],
     "transaction": ["AsyncTransaction", "AsyncTransactionCollection", "Transaction", "TransactionCollection"],
     "transport": ["TlsOptions"],
     "urn": ["InvalidUrn", "Urn"],

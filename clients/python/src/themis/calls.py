@@ -12,14 +12,15 @@ from urllib.parse import quote
 
 import msgspec
 
-from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, VectorSearch
+from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
 from themis.cancellation import CancellationToken
 from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.filters import matching_to_send
 from themis.flow import Flow
 from themis.json_codec import FloatHook, encode_document, encode_request, json_decoder
-from themis.options import STRONG, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
+from themis.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
+from themis.session import HEADER
 from themis.urn import Urn
 
 __all__ = ["call_operation", "fetch_all_pages"]
@@ -68,6 +69,8 @@ def call_operation(
     repeatable = operation.idempotent or bool(headers)
     if isinstance(body, DetachedQueryRequest):
         body = _with_client_options(core, body)
+    if isinstance(body, SearchRequest):
+        body = _with_client_defaults(core, body, headers)
     if isinstance(body, VectorSearch) and body.filter is not None:
         chosen = body.array_matching or core.options.array_matching
         body = msgspec.structs.replace(body, array_matching=matching_to_send(chosen, msgspec.json.encode(body.filter)))
@@ -104,6 +107,26 @@ def _with_client_options(core: Core, request: DetachedQueryRequest) -> DetachedQ
         given[name] = getattr(core.options.query.options, name, None) if value is None else value
     params = encode_document(request.params or {}, "a parameter", formats=core.options.formats)
     return msgspec.structs.replace(request, params=msgspec.Raw(params), options=DetachedQueryOptions(**given))
+
+
+def _with_client_defaults(core: Core, request: SearchRequest, headers: dict[str, str]) -> SearchRequest:
+    """Apply what the client applies to a `find`: its consistency, its session and its array matching."""
+    read = core.options.read.override(request.consistency, request.max_lag_ms)
+    consistency, max_lag_ms = read_level(core, read, headers)
+    matching = request.array_matching or core.options.array_matching
+    return msgspec.structs.replace(request, consistency=consistency, max_lag_ms=max_lag_ms, array_matching=matching)
+
+
+def read_level(core: Core, read: ReadOptions, headers: dict[str, str]) -> tuple[Consistency | None, int | None]:
+    """Return the consistency and lag bound for a request body, and add the session to the headers of a replica read."""
+    if read.any_replica and core.session is not None:
+        seen = core.session.whole()
+        if seen is None:
+            # Never truncate the session token; a strong read satisfies any session.
+            return "strong", None
+        if seen:
+            headers[HEADER] = seen
+    return read.consistency, read.max_lag_ms
 
 
 def fetch_all_pages(

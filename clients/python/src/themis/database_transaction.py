@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Generic, TypeVar, Unpack, overload
+from typing import Any, Generic, NoReturn, TypeVar, Unpack, overload
 
 from themis import queries
 from themis.call_options import (
@@ -224,6 +224,13 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     def count(self, filter: Filter | None = None) -> int:
         """Return the number of matching documents."""
         return self._run_by_filter(lambda documents: documents.count(filter))
+
+    def search(self, query: str = "", **options: Any) -> NoReturn:
+        """Raise ConfigurationError: in a transaction, a search is a query."""
+        raise ConfigurationError(
+            "search does not run in a transaction: call it on the database's collection, "
+            "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query"
+        )
 
     def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
         """Update the documents that match a filter, and return their number."""

@@ -9,7 +9,7 @@ from typing import Any, Final, TypeAlias, TypedDict
 import msgspec
 
 from themis._generated.operations import Operation
-from themis.calls import key_header
+from themis.calls import key_header, read_level
 from themis.core import OPERATION, Call, Core
 from themis.document_codec import DocumentCodec
 from themis.document_readers import DocumentReader, ResumingReader
@@ -34,7 +34,7 @@ from themis.named_errors import with_name
 from themis.options import IdempotencyKey
 from themis.page import Page
 from themis.pydantic_models import dump_model, is_model, partial_members
-from themis.queries import CursorReader, Sender, read_level
+from themis.queries import CursorReader, Sender
 from themis.range_filters import check_ranges
 from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 
@@ -147,7 +147,7 @@ class DocumentQueries:
 
     def reader(self, filter: Filter | None, sort: SortOrder | None) -> CursorReader:
         """A cursor over the matching documents, which are not decoded yet."""
-        call = self._read_call("find", filter=filter, sort=sort_paths(sort))
+        call = self.read_call(_READ, op="find", filter=filter, sort=sort_paths(sort))
         core = self._core_for(self.kind)
         if self.send is not None or core.options.read.consistency == "snapshot":  # a rerun would read another state
             return DocumentReader(core, call, self.send)
@@ -206,13 +206,14 @@ class DocumentQueries:
         return changes
 
     def _read(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
-        return self._fetch(op, self._read_call(op, **members), kind)
+        return self._fetch(op, self.read_call(_READ, op=op, **members), kind)
 
-    def _read_call(self, op: str, **members: Any) -> Call:
+    def read_call(self, operation: Operation, **members: Any) -> Call:
+        """The request of a read whose body names the collection, at this consistency."""
         read = self.core.options.read
         headers: dict[str, str] = {}
         consistency, max_lag_ms = read_level(self.core, read, headers)
-        call = self._call(_READ, headers, op=op, consistency=consistency, max_lag_ms=max_lag_ms, **members)
+        call = self._call(operation, headers, consistency=consistency, max_lag_ms=max_lag_ms, **members)
         return msgspec.structs.replace(call, any_replica=read.any_replica and consistency != "strong")
 
     def _write(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:

@@ -17,15 +17,13 @@ import msgspec
 
 from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped
 from themis._generated.operations import Operation
-from themis.calls import call_operation, decode_body, key_header, target_of, timeout_of
+from themis.calls import call_operation, decode_body, key_header, read_level, target_of, timeout_of
 from themis.core import OPERATION, Call, Core, Reply, perform
 from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError, TransportError
 from themis.flow import Flow
 from themis.json_codec import encode_document
-from themis.options import Consistency, ReadOptions
 from themis.query_result import Plan, Rows
 from themis.range_filters import check_parameters
-from themis.session import HEADER
 from themis.transport.message import Endpoint
 
 __all__ = [
@@ -35,7 +33,6 @@ __all__ = [
     "is_cursor_lost",
     "merge_params",
     "query",
-    "read_level",
     "run_script",
 ]
 
@@ -255,18 +252,6 @@ def _perform_query_call(text: str, core: Core, call: Call, send: Sender | None =
 
 def _headers() -> dict[str, str]:
     return {"Content-Type": "application/json"}
-
-
-def read_level(core: Core, read: ReadOptions, headers: dict[str, str]) -> tuple[Consistency | None, int | None]:
-    """Return the consistency and lag bound for a request body, and add the session to the headers of a replica read."""
-    if read.any_replica and core.session is not None:
-        seen = core.session.whole()
-        if seen is None:
-            # Never truncate the session token; a strong read satisfies any session.
-            return "strong", None
-        if seen:
-            headers[HEADER] = seen
-    return read.consistency, read.max_lag_ms
 
 
 def _body(core: Core, text: str, params: Mapping[str, Any], options: QueryOptions | None) -> bytes:

@@ -52,6 +52,7 @@ from themis.points import Points, Tags
 from themis.provisioning import ensure_collection, has_expressions
 from themis.put_many import Documents
 from themis.row_stream import AsyncRowStream
+from themis.search import SearchResult, SearchSettings, search_documents
 
 __all__ = ["AsyncDocumentCollection"]
 
@@ -337,6 +338,16 @@ class AsyncDocumentCollection(Generic[DocumentT]):
             ensure_collection(self._core, self.name, "graph" if has_edges else "document", options.get("timeout"))
         )
         return await self._handle.create_index(names, wait=True, **settings)
+
+    async def search(self, query: str = "", **options: Unpack[SearchSettings]) -> SearchResult[DocumentT]:
+        """Return a page of the best matches for what a user typed, with their total, facets and highlights.
+
+        The query has words, `"required phrases"` and `-excluded` words. A blank one matches every document.
+
+        Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
+        """
+        documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
+        return await self._run(search_documents(documents, self._codec, query, options))
 
     async def vector_search(
         self,
