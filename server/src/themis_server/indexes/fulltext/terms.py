@@ -72,18 +72,18 @@ class AnalyzedText:
             self._words += terms_by_position(text, analyzer, words_of)
             self._words.append(())
         self.terms = list(chain.from_iterable(self._words))
-
-    @cached_property
-    def _counts(self) -> Counter[str]:
-        return Counter(self.terms)
+        self._counts: dict[Term, int] = Counter(self.terms)
+        """Also those of the patterns and phrases that were asked for."""
 
     def frequency(self, term: Term) -> int:
         """Return how often a term occurs."""
         if isinstance(term, str):
             return self._counts.get(term, 0)
-        if isinstance(term, TermPattern):
-            return term.automaton.count(self.terms)
-        return sum(1 for _ in self._phrase_starts(term))
+        if (count := self._counts.get(term)) is None:
+            count = self._counts[term] = (
+                term.automaton.count(self.terms) if isinstance(term, TermPattern) else len([*self._phrase_starts(term)])
+            )
+        return count
 
     def spans(self, term: Term) -> Iterator[range]:
         """Yield the numbers of the words of each occurrence of a term in a single string."""

@@ -154,8 +154,8 @@ class DocumentTexts(dict[tuple[str, str], AnalyzedText]):
     def matches(self, query: TextQuery) -> bool:
         """Whether the inverted index would find the document."""
         if isinstance(query, TermMatch):
-            found = filter(self[query[:2]].frequency, query.terms)
-            return all(next(found, None) is not None for _ in range(query.min_matches))
+            counts = map(self[query[:2]].frequency, query.terms)
+            return any(counts) if query.min_matches == 1 else sum(map(bool, counts)) >= query.min_matches
         if isinstance(query, AllOf):
             return all(map(self.matches, query.of))
         return any(map(self.matches, query.of)) is not isinstance(query, NoneOf)

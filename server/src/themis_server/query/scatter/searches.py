@@ -73,6 +73,7 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
     text: Any = None
     formula: RelevanceFormula | None = None
     weights: Sequence[TermWeight] = ()
+    splits_ties: bool = False
     bonuses: Sequence[tuple[Any, float]] = ()
     vector: tuple[str, Sequence[float], str, float] | None = None
     wanted: int | None = None
@@ -98,6 +99,8 @@ class _Row(msgspec.Struct, frozen=True, omit_defaults=True):
     """The values of the task's columns, each with the number of hits that have them."""
     horizon: float | None = None
     """Set if the node stopped early: it has no further hit with this score or a better one."""
+    last_tied: tuple[int, bytes] | None = None
+    """If set, it may have further hits with that score, after this shard and uuid."""
 
 
 _decode_rows: Final = exact_json.decoder(list[_Row])
@@ -180,6 +183,7 @@ class ClusterSearch:
             formula=formula,
             weights=[one for one in weighted if isinstance(one, TermWeight)],
             bonuses=[(encode_query(one.query), one.boost) for one in weighted if isinstance(one, MatchBonus)],
+            splits_ties=where.splits_ties,
             wanted=None if formula is None else _FIRST_HITS,
         )
         return self._search(task, where)
@@ -213,6 +217,8 @@ class ClusterSearch:
             horizon = max([row.horizon for row in rows if row.horizon is not None], default=None)
             least = WORST if horizon is None else horizon - abs(horizon) * _TOLERANCE
             hits = sorted([hit for row in rows for hit in row.hits if hit.score >= least and hit.uuid not in seen])
+            if cuts := [row.last_tied for row in rows if row.last_tied is not None and row.horizon == horizon]:
+                hits = [hit for hit in hits if (-hit.score, hit[:2]) <= (-(horizon or 0.0), min(cuts))]
             yield self._documents(task.collection, hits)
             if horizon is None or task.wanted is None:
                 return
@@ -250,7 +256,7 @@ def run_task(
         columns = store.fulltext_columns(task.collection, decode_query(task.text), task.columns)
         yield from [_Row(has_index=False)] if columns is None else (_Row(groups=_grouped(one)) for one in columns)
         return
-    where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids)
+    where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids, task.splits_ties)
     if task.vector is not None:
         attribute, target, metric, recall = task.vector
         near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, where.predicates, where.uuids)
@@ -263,16 +269,16 @@ def run_task(
     if batches is None:
         yield _Row(has_index=False)
         return
-    count, room, horizon = 0, _DOCUMENT_BYTES_MAX, -WORST
+    count, room, worst = 0, _DOCUMENT_BYTES_MAX, (WORST, (0, b""))
     for batch in batches:
         for page in paged(_passing(batch, where, stats)):
             room -= bytes_of(page)
             owned = zip(store.owners(task.collection, [uuid for uuid, _ in page]), page, strict=True)
             hits = [_Hit(shard, uuid, score(stored), stored if room > 0 else b"") for shard, (uuid, stored) in owned]
-            count, horizon = count + len(hits), min(horizon, *[hit.score for hit in hits])
+            count, worst = count + len(hits), max(worst, *[(-hit.score, (hit.shard, hit.uuid)) for hit in hits])
             yield _Row(hits=hits)
         if task.wanted is not None and count >= task.wanted:
-            yield _Row(horizon=horizon)
+            yield _Row(horizon=-worst[0], last_tied=worst[1] if task.splits_ties else None)
             return
 
 
