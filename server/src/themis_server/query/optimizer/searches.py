@@ -13,7 +13,7 @@ from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, is_known_before, multiplies_rows
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.effects import has_effect
-from themis_server.query.planner.steps import Compute, Filter, GeoRange, Loop, Scan, Sort, Variable
+from themis_server.query.planner.steps import Compute, Filter, GeoRange, Limit, Loop, Scan, Sort, Variable
 from themis_server.query.tree import Attribute, Binary, Node
 from themis_server.query.walk import nodes
 
@@ -48,6 +48,11 @@ class SearchSite:
     def is_known(self, *values: Node) -> bool:
         """Whether values can be evaluated whenever the loop starts."""
         return is_known_before(self._later, *map(as_if_hoisted, values))
+
+    def has_limit(self) -> bool:
+        """Whether a LIMIT may end the scan early, or an ordered scan could stand in for a top-k sort."""
+        consumer = self._later[1 + len(self.body) :][:1]
+        return any(isinstance(step, Limit) for step in consumer) or bool(self.sort and self.sort.limit is not None)
 
     def has_key_list(self) -> bool:
         """Whether the keys of a key lookup come from `IN`, and so may be many."""

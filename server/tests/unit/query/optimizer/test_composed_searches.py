@@ -85,6 +85,9 @@ def nearest(path: str = "a.v", to: str = "@v", where: str = "") -> str:
         "FOR a IN articles LET s = COSINE_SIMILARITY(a.v, @v) FILTER s > 0.97 SORT s DESC LIMIT 99 RETURN a.n",
         "FOR a IN articles FILTER 1.5 >= L2_DISTANCE(a.v, @v) - 0 SORT L2_DISTANCE(a.v, @v) LIMIT 1 RETURN a.n",
         "FOR a IN articles FILTER 2 >= L2_DISTANCE(a.v, @v) SORT L2_DISTANCE(a.v, @v) RETURN a.n",
+        "FOR a IN articles FILTER COSINE_SIMILARITY(a.v, @v) > 0.97 SORT a.n RETURN a.n",
+        "FOR a IN articles LET far = L2_DISTANCE(a.v, @v) FILTER far < 2 COLLECT AGGREGATE n = SUM(a.n) RETURN n",
+        "FOR q IN asks FOR a IN articles FILTER COSINE_SIMILARITY(a.v, q.v) > 0.99 SORT q._key, a.n RETURN a.n",
     ],
 )
 def test_a_search_uses_its_index(store: MemoryStore, text: str) -> None:
