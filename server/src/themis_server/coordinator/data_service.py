@@ -28,7 +28,6 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.graphs import find_graph
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.read_session import ReadSession, query_collection
@@ -168,7 +167,6 @@ class QueryDataService:
         self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
         self.scatters = reads.scatters and not self._is_fragment
-        self.has_old_nodes = self.scatters and not services.gateway.router.has(Feature.SEARCH_PATHS)
         self.reads_one_state = reads.reads_one_state and request.is_read_committed
         self._needs_one_state = request.needs_one_state and not request.is_snapshot
         self.needs_snapshot = False

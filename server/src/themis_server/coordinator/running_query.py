@@ -233,7 +233,6 @@ class RunningQuery:
             validates_reads=request.validates_reads,
             transaction=request.transaction,
             is_script=request.is_script,
-            has_old_nodes=self.data.has_old_nodes,
             slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )

@@ -23,7 +23,6 @@ class Feature(Enum):
     Features of earlier releases need no gate: see `node.upgrade_gate`.
     """
 
-    SEARCH_PATHS = "searches of nested attributes on other nodes", "0.7"
     SEARCH = "the operation search", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
 

@@ -213,7 +213,7 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
         assert isinstance(store, ProbingStore)
         room = _PROBE_CACHE_BYTES if spill is None else spill.memory_bytes_max // _PROBE_CACHE_SHARE
         if store.fragment_count > 1 and not statement.is_snapshot:
-            search = ClusterSearch(store, has_old_nodes=statement.has_old_nodes)
+            search = ClusterSearch(store)
         store = ScatterStore(store, store.probe, min(room, _PROBE_CACHE_BYTES), search=search)
     run = Run(
         store,

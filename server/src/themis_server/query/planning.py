@@ -97,8 +97,6 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     is_from_plan: bool = False
     """Whether the text was printed from a plan, so that its conversions of references are explicit."""
     is_script: bool = False
-    has_old_nodes: bool = False
-    """Whether some nodes may run a release whose search tasks know no paths (see `scatter.searches`)."""
 
 
 class Plan(NamedTuple):

@@ -78,8 +78,6 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     validates_reads: bool = False
     transaction: OpenTransaction | None = None
     is_script: bool = False
-    has_old_nodes: bool = False
-    """See `Statement.has_old_nodes`."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):

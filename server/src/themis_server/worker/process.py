@@ -336,6 +336,5 @@ def _statement(command: RunQuery) -> Statement:
         transaction=command.transaction,
         scatters=command.scatters,
         is_script=command.is_script,
-        has_old_nodes=command.has_old_nodes,
         parameterizes=not (command.profile or command.is_fragment or command.is_script),
     )

@@ -108,7 +108,6 @@ class _Data:
         self.writes_finished = lambda: asyncio.sleep(0)
         self.fragment_count = 1
         self.has_all_shards = True
-        self.has_old_nodes = False
         self.scatters = self.reads_one_state = False
         self.is_building = False
         self.leave_view = lambda reason: None

@@ -1,7 +1,7 @@
 """Full-text and vector search over all nodes, for plans that cannot be split: ranking by relevance, and writes.
 
-Search indexes need workers, so each read is a task that runs in place of a fragment. Relevance uses the term statistics
-of the whole collection, which are gathered first.
+Search indexes need workers, so each read is a task that runs in place of a fragment. Like a fragment, it runs only on
+this release. Relevance uses the term statistics of the whole collection, which are gathered first.
 """
 
 from __future__ import annotations
@@ -15,10 +15,9 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.indexes.fulltext.analyzers import is_unstemmed, tokenize
+from themis_server.indexes.fulltext.analyzers import tokenize
 from themis_server.indexes.fulltext.inverted_index import Field
-from themis_server.indexes.fulltext.terms import Term
-from themis_server.indexes.paths import PathReader, is_plain
+from themis_server.indexes.paths import PathReader
 from themis_server.query.execution.text_clauses import DocumentTexts, weights_by_field, with_totals
 from themis_server.query.run import Stats
 from themis_server.query.scatter.probes import ProbingStore
@@ -28,8 +27,6 @@ from themis_server.query.scatter.text_queries import (
     decode_query,
     encode_query,
     local_counts,
-    scanned_counts,
-    with_plain_terms,
 )
 from themis_server.query.store import (
     AnyOf,
@@ -67,9 +64,7 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
     """Asks for the statistics of `terms`, or the `wanted` best hits of `text` or `vector`; all, if that is None."""
 
     collection: Collection
-    terms: TermMatch | None = None
-    fields: Sequence[TermMatch] = ()
-    """Like `terms`, for several fields."""
+    terms: Sequence[TermMatch] = ()
     text: Any = None
     formula: RelevanceFormula | None = None
     weights: Sequence[TermWeight] = ()
@@ -109,12 +104,10 @@ _decode_rows: Final = exact_json.decoder(list[_Row])
 class ClusterSearch:
     """The search methods of a `Store`, on the coordinator."""
 
-    def __init__(self, store: ProbingStore, *, has_old_nodes: bool = False) -> None:
-        """`has_old_nodes`: whether some may run release 0.6, which neither follows paths nor counts hits."""
+    def __init__(self, store: ProbingStore) -> None:
         self._store = store
         self.stats = Stats()
         """Counts the documents that other nodes read and reject."""
-        self._has_old_nodes = has_old_nodes
         self._statistics: dict[tuple[int, str, str], ClusterStatistics] = {}
 
     def _run(self, task: _Task) -> list[_Row]:
@@ -124,24 +117,19 @@ class ClusterSearch:
             self.stats.documents_looked_up += batch.documents_looked_up
         return rows
 
-    def _can_search(self, collection: Collection, names: Iterable[str]) -> bool:
-        return slot_of(collection.id) is None and (not self._has_old_nodes or all(map(is_plain, names)))
-
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> ClusterStatistics | None:
         """Return the statistics of an attribute, which the caller must `load`."""
-        if not self._can_search(collection, [attribute]):
+        if slot_of(collection.id) is not None:
             return None
         return self._statistics_of(collection, Field(attribute, analyzer))
 
     def _statistics_of(self, collection: Collection, field: Field) -> ClusterStatistics:
-        counts_of = partial(self._counts, collection, field)
-        return self._statistics.setdefault((collection.id, *field), ClusterStatistics(counts_of))
+        statistics = ClusterStatistics(lambda terms: self._counts(collection, [TermMatch(*field, terms, 0)]))
+        return self._statistics.setdefault((collection.id, *field), statistics)
 
-    def _counts(self, collection: Collection, field: Field, terms: Sequence[Term]) -> list[int]:
-        wanted = TermMatch(*field, terms, 0)
-        if self._has_old_nodes and (is_unstemmed(field.analyzer) or not all(isinstance(one, str) for one in terms)):
-            return scanned_counts(self._store, collection, wanted)
-        return _sums(self._run(_Task(collection, terms=wanted)))
+    def _counts(self, collection: Collection, wanted: Sequence[TermMatch]) -> list[int]:
+        rows = self._run(_Task(collection, terms=wanted))
+        return list(map(sum, zip(*[row.counts for row in rows], strict=True)))
 
     def _load_statistics(self, collection: Collection, weights: Sequence[TextWeight]) -> None:
         """Gather those of all fields in one round."""
@@ -150,7 +138,7 @@ class ClusterSearch:
             for field, group in weights_by_field(weights).items()
             if (missing := self._statistics_of(collection, field).missing([one.term for one in group])) is not None
         ]
-        counts = iter(_sums(self._run(_Task(collection, fields=wanted))) if wanted else ())
+        counts = iter(self._counts(collection, wanted) if wanted else ())
         for attribute, analyzer, terms, _ in wanted:
             self._statistics_of(collection, Field(attribute, analyzer)).add(terms, list(islice(counts, 2 + len(terms))))
 
@@ -163,19 +151,9 @@ class ClusterSearch:
         where: SearchFilter,
     ) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.fulltext_search`."""
-        leaves = list(term_matches(query, *weights))
-        if not self._can_search(collection, [one.attribute for one in leaves]):
+        if slot_of(collection.id) is not None:
             return None
-        if not self._has_old_nodes:
-            self._load_statistics(collection, weights)
-        elif (
-            (plain := with_plain_terms(query)) is None
-            or any(is_unstemmed(one.analyzer) for one in leaves)
-            or not all(isinstance(one, TermWeight) and isinstance(one.term, str) for one in weights)
-        ):
-            return None
-        else:
-            query = plain
+        self._load_statistics(collection, weights)
         weighted = with_totals(weights, partial(self._statistics_of, collection))
         task = _Task(
             collection,
@@ -192,14 +170,14 @@ class ClusterSearch:
         self, collection: Collection, query: TextQuery, names: Sequence[str]
     ) -> Iterator[ColumnBatch] | None:
         """Implement `Store.fulltext_columns`."""
-        if self._has_old_nodes or not self._can_search(collection, ()):
+        if slot_of(collection.id) is not None:
             return None
         rows = self._run(_Task(collection, text=encode_query(query), columns=names))
         return (_expanded(row.groups, len(names)) for row in rows) if all(row.has_index for row in rows) else None
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.vector_search`."""
-        if not self._can_search(collection, [query.attribute]):
+        if slot_of(collection.id) is not None:
             return None
         vector = query.attribute, query.target, query.metric, query.recall
         return self._search(_Task(collection, vector=vector, wanted=max(query.limit, 1)), query.where)
@@ -235,22 +213,15 @@ class ClusterSearch:
             yield from page
 
 
-def _sums(rows: Sequence[_Row]) -> list[int]:
-    return list(map(sum, zip(*[row.counts for row in rows], strict=True)))
-
-
 def run_task(
     store: ProbingStore, params: Mapping[str, Any], stats: Stats, compiled: Callable[[SentPredicate], Predicate]
 ) -> Iterator[Any]:
     """Yield the rows of a task for the shards of one node."""
     task = msgspec.convert(exact_json.rounded(params), _Task)
-    if task.terms is not None:
-        yield _Row(counts=local_counts(store, task.collection, task.terms))
-        return
-    if task.fields:
+    if task.terms:
         # An empty query opens one index of all the fields, which spares building one for each.
-        store.fulltext_columns(task.collection, AnyOf([TermMatch(*one[:2], (), 1) for one in task.fields]), ())
-        yield _Row(counts=[count for one in task.fields for count in local_counts(store, task.collection, one)])
+        store.fulltext_columns(task.collection, AnyOf([TermMatch(*one[:2], (), 1) for one in task.terms]), ())
+        yield _Row(counts=[count for one in task.terms for count in local_counts(store, task.collection, one)])
         return
     if task.columns is not None:
         columns = store.fulltext_columns(task.collection, decode_query(task.text), task.columns)

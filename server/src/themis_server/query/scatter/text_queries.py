@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from themis_server.indexes.fulltext.terms import AnalyzedText, Phrase, Term
+from themis_server.indexes.fulltext.terms import AnalyzedText, Term
 from themis_server.indexes.paths import PathReader
 from themis_server.query.store import AllOf, AnyOf, Collection, NoneOf, Store, TermMatch, TextQuery
 
@@ -26,21 +26,6 @@ def decode_query(plain: list[Any]) -> TextQuery:
     if isinstance(plain[0], str):
         return msgspec.convert(plain, TermMatch)
     return (NoneOf if plain[0] is None else AllOf if plain[0] else AnyOf)(list(map(decode_query, plain[1])))
-
-
-def with_plain_terms(query: TextQuery) -> TextQuery | None:
-    """Return a query for release 0.6 that finds at least the same documents; None if it would need a scan."""
-    if isinstance(query, TermMatch):
-        if query.min_matches == len(query.terms):
-            words = [term.terms if isinstance(term, Phrase) else [term] for term in query.terms]
-            terms = list(dict.fromkeys(chain.from_iterable(words)))
-            query = query._replace(terms=terms, min_matches=len(terms))
-        return query if all(isinstance(term, str) for term in query.terms) else None
-    if isinstance(query, NoneOf):
-        return None
-    known = [part for part in map(with_plain_terms, query.of) if part is not None]
-    is_narrow = bool(known) if isinstance(query, AllOf) else len(known) == len(query.of)
-    return type(query)(known) if is_narrow else None
 
 
 class ClusterStatistics:
@@ -79,11 +64,6 @@ def local_counts(store: Store, collection: Collection, wanted: TermMatch) -> lis
     """Return the documents and tokens of a field on one node, and the document frequency of each term."""
     if (found := store.term_statistics(collection, wanted.attribute, wanted.analyzer)) is not None:
         return [found.document_count, found.token_count, *map(found.document_frequency, wanted.terms)]
-    return scanned_counts(store, collection, wanted)
-
-
-def scanned_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
-    """Like `local_counts`, from all documents of a store."""
     documents, tokens, having, read = 0, 0, Counter[Term](), PathReader([wanted.attribute]).row
     for stored in chain.from_iterable(store.scan_values(collection)):
         text = AnalyzedText(read(stored), wanted.analyzer)
