@@ -42,8 +42,8 @@ def main(arguments: Sequence[str]) -> int:
     names = list(dict.fromkeys(part for name in options.names for part in GROUPS.get(name, (name,))))
     if unknown := [name for name in names if name not in SCENARIOS]:
         parser.error(f"unknown scenario {', '.join(unknown)}; choose from {', '.join((*SCENARIOS, *GROUPS))}")
-    if options.only and set(names) - {"application"}:
-        parser.error("--only applies only to application")
+    if options.only and set(names) - {"application", *GROUPS["models"]}:
+        parser.error("--only applies only to application and models")
     if (options.server or options.release) and set(names) - set(_OTHER_BUILDS):
         parser.error(f"--server and --release apply only to {', '.join(_OTHER_BUILDS)}")
     if options.release:
@@ -94,12 +94,17 @@ def _parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--nodes", type=_positive, metavar="N", help="the nodes of `capacity` (default: 1)")
     parser.add_argument("--no-baseline", action="store_true", help="run `capacity` without PostgreSQL")
-    parser.add_argument("--keep", type=Path, metavar="DIR", help="keep and reuse the data of `large` in this directory")
+    parser.add_argument(
+        "--keep",
+        type=Path,
+        metavar="DIR",
+        help="keep and reuse the data of `large` and `models-memory` in this directory",
+    )
     parser.add_argument(
         "--only",
         metavar="REGEX",
         default="",
-        help="run only matching `application` requests; results stay in .cache/bench",
+        help="run only matching requests of `application` or tasks of `models`; results stay in .cache/bench",
     )
     build = parser.add_mutually_exclusive_group()
     build.add_argument("--release", choices=previous.RELEASES, help="like --server, with an earlier release")

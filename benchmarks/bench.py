@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -27,9 +28,9 @@ class Bench:
     documents: int = 1_000_000
     """How many orders the `large` scenario stores."""
     kept: Path | None = None
-    """Where it keeps the loaded data for later runs."""
+    """Where it and `models-memory` keep the loaded data for later runs."""
     only: str = ""
-    """A regular expression for the names of the requests that `application` sends."""
+    """A regular expression for the names of the requests of `application`, or of the tasks of `models`."""
     server: Path | None = None
     """The `themis-server` of another build, for the scenarios that can run one."""
     megabytes: int = 2000
@@ -38,6 +39,10 @@ class Bench:
     """On how many nodes."""
     has_baseline: bool = True
     """Whether it repeats its steps in PostgreSQL."""
+
+    def selects(self, name: str) -> bool:
+        """Whether `only` matches a name."""
+        return re.search(self.only, name) is not None
 
     def say(self, text: str) -> None:
         """Print a progress message."""

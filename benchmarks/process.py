@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 from collections.abc import Sequence
 from contextlib import suppress
@@ -68,6 +69,15 @@ def cpu_s_of(roots: Sequence[int], proc: Path = _PROC) -> float:
             raise ProcessLookupError(f"no process {root}")
         ticks += sum(stat.own_ticks + stat.reaped_ticks for stat in tree)
     return ticks / _TICKS_PER_S
+
+
+def peak_bytes(root: int) -> list[int]:
+    """Return the most resident memory that a process has had, and then that of each living descendant."""
+    found = [
+        re.search(r"VmHWM:\s+(\d+)", _read(_PROC / str(stat.pid) / "status"))
+        for stat in process_tree(_stats(_PROC), root)
+    ]
+    return [int(kibibytes[1]) * 1024 for kibibytes in found if kibibytes]
 
 
 def written_bytes(root: int, proc: Path = _PROC) -> int:

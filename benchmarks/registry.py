@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
+from benchmarks.models import graphs, memory, search, series, vectors
 from benchmarks.scenarios import (
     access,
     application,
@@ -26,13 +27,10 @@ from benchmarks.scenarios import (
     query_index,
     query_key,
     query_tpch,
-    query_vectors,
     scale_out,
     secured,
-    text,
     tpcc,
     transfers,
-    vectors,
 )
 
 _PUBLISHED: Final[dict[str, Scenario]] = {
@@ -41,14 +39,17 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
     "secured": secured.run,
     "query-tpch": query_tpch.run,
     "application": application.run,
-    "vectors": vectors.run,
     "tpcc": tpcc.run,
     "transfers": transfers.run,
     "points": points.run,
     "encryption": encryption.run,
     "large": large.run,
     "scale-out": scale_out.run,
-    "text": text.run,
+    "models-search": search.run,
+    "models-vectors": vectors.run,
+    "models-graphs": graphs.run,
+    "models-series": series.run,
+    "models-memory": memory.run,
 }
 """The main workloads, most important first."""
 _TARGETS: Final[dict[str, Scenario]] = {
@@ -58,7 +59,6 @@ _TARGETS: Final[dict[str, Scenario]] = {
     "query-key": query_key.run,
     "query-index": query_index.run,
     "query-again": query_again.run,
-    "query-vectors": query_vectors.run,
     "cluster-transactions": cluster_transactions.run,
     "cluster-mixed": cluster_mixed.run,
 }
@@ -75,5 +75,12 @@ SCENARIOS: Final[dict[str, Scenario]] = {
 GROUPS: Final = {
     "published": tuple(_PUBLISHED),
     "targets": tuple(_TARGETS),
-    **{group: tuple(name for name in SCENARIOS if name.startswith(f"{group}-")) for group in ("query", "cluster")},
+    **{
+        group: tuple(name for name in SCENARIOS if name.startswith(f"{group}-"))
+        for group in ("query", "cluster", "models")
+    },
+    # The names of scenarios up to release 0.6.
+    "text": ("models-search",),
+    "vectors": ("models-vectors",),
+    "query-vectors": ("models-vectors",),
 }

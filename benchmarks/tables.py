@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 from benchmarks import failover, registry, replication_lag, report
 from benchmarks.figures import number
 from benchmarks.load.large import READS
+from benchmarks.models import combined, tasks
 from benchmarks.peers.etcd import Etcd
 from benchmarks.peers.postgres import Postgres
 from benchmarks.records import CapacitySize, ScenarioRecord
@@ -23,7 +24,6 @@ from benchmarks.scenarios import (
     secured,
     tpcc,
     transfers,
-    vectors,
 )
 
 
@@ -88,8 +88,12 @@ COMPARISONS: Final = (
     ),
     Comparison(_TPCH.format("warm"), "PostgreSQL on jsonb", "query-tpch", query_tpch.WARM),
     Comparison(_TPCH.format("cold"), "PostgreSQL on jsonb", "query-tpch", query_tpch.COLD),
+    Comparison("full-text search tasks", "tantivy, without a server", "models-search", tasks.MEAN),
+    Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
+    Comparison("graph tasks", "Kuzu or NetworkX, without a server", "models-graphs", tasks.MEAN),
+    Comparison("time-series tasks", "VictoriaMetrics", "models-series", tasks.MEAN),
     Comparison(
-        "vector top 10 of 300,000 synthetic, clustered vectors, under writes", "pgvector", "vectors", vectors.SEARCH
+        "text, vectors and a permission graph in one query", "PostgreSQL with pgvector", "models-vectors", combined.COST
     ),
     Comparison(
         f"an application's short queries and writes, {application.CONCURRENT}",

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import product
-from random import Random
 from typing import Final
 
 import numpy as np
@@ -16,14 +15,6 @@ _SHARES: Final = np.cumsum(1 / np.arange(1, len(WORDS) + 1))
 _LENGTHS: Final = (20, 81)
 _BATCH: Final = 1000
 
-SEARCHES: Final = {
-    "a word in 0.02 %": [(15_000, 30_000)],
-    "a word in 0.5 %": [(600, 1200)],
-    "a word in 5 %": [(60, 120)],
-    "any of three words": [(100, 500), (500, 3000), (3000, 30_000)],
-}
-"""For each word of a search, the range of its rank."""
-
 
 def texts(count: int, seed: int = 0) -> Iterator[str]:
     """Yield texts of 50 words on average."""
@@ -33,8 +24,3 @@ def texts(count: int, seed: int = 0) -> Iterator[str]:
         ranks = _SHARES.searchsorted(chance.random(lengths.sum()) * _SHARES[-1])
         for some in np.split(ranks, lengths.cumsum()[:-1]):
             yield " ".join(map(WORDS.__getitem__, some.tolist()))
-
-
-def draw(search: str, chance: Random) -> list[str]:
-    """Return the words for one of `SEARCHES`."""
-    return [WORDS[chance.randrange(*ranks)] for ranks in SEARCHES[search]]

@@ -16,7 +16,7 @@ from benchmarks.capacity.steady_client import ClientReport
 from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
-from benchmarks.scenarios import capacity, points, vectors
+from benchmarks.scenarios import capacity, points
 from themis_server import __version__
 from tools import node_keys, tree
 
@@ -154,15 +154,6 @@ def test_no_page_of_the_manual_has_a_table_that_is_never_updated():
     marked = [page for page in (tree.ROOT / "docs").rglob("*.md") if b"<!-- benchmark" in page.read_bytes()]
 
     assert {str(page.relative_to(tree.ROOT)) for page in marked} <= set(pages.WITH_TABLES)
-
-
-def test_the_vector_row_quotes_what_its_scenario_produces(tmp_path, monkeypatch):
-    monkeypatch.setattr(vectors, "_data", Mock())
-    monkeypatch.setattr(vectors, "measure_themis", lambda *_: vectors.Costs(1, 1, 3, 1, 1, 1))
-    monkeypatch.setattr(vectors, "measure_pgvector", lambda *_: vectors.Costs(1, 1, 4, 1, 1, 1))
-    figures = vectors.run(Bench(rounds.QUICK, tmp_path, tmp_path, 0, 0))
-
-    assert "| pgvector | 0.75 × | faster |" in tables.headline({"vectors": record("vectors", *figures)})
 
 
 @pytest.mark.parametrize(
