@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-import Stemmer
+import Stemmer  # type: ignore[import-not-found]
 
 _K: Final = 1.2
 _B: Final = 0.75
