@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
-from benchmarks.models import graphs, memory, search, series, vectors
+from benchmarks.models import graphs, memory, relevance, search, series, vectors
 from benchmarks.scenarios import (
     access,
     application,
@@ -49,6 +49,7 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
     "models-vectors": vectors.run,
     "models-graphs": graphs.run,
     "models-series": series.run,
+    "models-relevance": relevance.run,
     "models-memory": memory.run,
 }
 """The main workloads, most important first."""

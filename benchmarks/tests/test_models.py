@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import math
 import os
+from random import Random
 from unittest.mock import Mock
 
 import pytest
 
 from benchmarks import registry, rounds
 from benchmarks.bench import Bench
-from benchmarks.models import graphs, tasks, vectors
+from benchmarks.models import graphs, relevance, tasks, vectors
 from benchmarks.models.bm25 import TextField
 from benchmarks.models.tasks import Node, Outcome, PeerCall, Task, equal_to, top_of
 from benchmarks.peers.peer import PeerMissingError
@@ -74,6 +75,19 @@ def test_the_expected_scores_follow_the_formula():
     assert field.scores("dog") == pytest.approx({0: math.log(2) * 2 * 2.2 / (2 + 1.2 * (0.25 + 0.75 * 3 / 2))})
     assert field.with_phrase("chase dogs") == {0}
     assert field.with_phrase("dog dog") == set()
+
+
+def test_a_typo_changes_only_the_longest_word():
+    for seed in range(50):
+        first, typo, last = relevance.with_typo("a balloon ride", Random(seed)).split()
+
+        assert (first, last) == ("a", "ride")
+        assert typo != "balloon"
+        assert abs(len(typo) - len("balloon")) <= 1
+
+
+def test_ndcg_counts_the_first_ten():
+    assert [relevance.ndcg(range(20), relevant) for relevant in (0, 2, 10, 99)] == [1, 0.5, 0, 0]
 
 
 def test_released_names_still_select_a_scenario():
