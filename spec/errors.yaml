@@ -417,6 +417,26 @@ errors:
     example:
       detail: "there is no graph 'network' in namespace 'default'"
       instance: /namespaces/default/graphs/network
+  - code: downsampling_rule_not_found
+    status: 404
+    title: Downsampling rule not found
+    meaning: No downsampling rule writes to this collection.
+    cause: The rule or its target has been dropped, or the name is that of the source.
+    remedy: Name the target of the rule, as listDownsamplingRules shows it.
+    retryable: "no"
+    example:
+      detail: "no downsampling rule writes to 'cpu' in namespace 'metrics'; name the target of the rule"
+      instance: /namespaces/metrics/downsampling/cpu
+  - code: downsampling_rule_exists
+    status: 409
+    title: Downsampling rule exists
+    meaning: A different downsampling rule already writes to this collection.
+    cause: Two rules would overwrite each other's windows.
+    remedy: Choose another target, or drop that rule first.
+    retryable: "no"
+    example:
+      detail: "'cpu_hourly' already gets windows of 1h from 'cpu' by a different rule; choose another target, or drop that rule first"
+      instance: /namespaces/metrics/downsampling
   - code: saved_query_not_found
     status: 404
     title: Saved query not found

@@ -2721,6 +2721,100 @@ paths:
                 hours:
                   summary: One series had points in one hour.
                   value: {points: 1}
+  /namespaces/{namespace}/downsampling:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: listDownsamplingRules
+      tags: [Series]
+      summary: List the downsampling rules of a namespace.
+      description: In the order of their targets, each with its last run, its lag and its last error.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {name: list_downsampling_rules, result: items}
+      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor, metadata_unavailable, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: A page of rules.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DownsamplingRuleList'}
+              examples:
+                one:
+                  value:
+                    items:
+                      - {collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max], zone: UTC, interval_s: 3600, job_id: downsampling-5d41402abc4b, created_at: '2026-11-23T08:15:31.004Z', last_run_at: '2026-11-23T09:15:31.120Z', lag_s: 42}
+    post:
+      operationId: createDownsamplingRule
+      tags: [Series]
+      summary: Keep a collection up to date with aggregates of another.
+      description: |
+        A job downsamples the existing points at once. Every `interval_s` it then recomputes the windows that have gained
+        points, however late. A window that starts before the retention of `collection` does not overwrite a value in `into`.
+
+        `into` is created if it is missing, and can have one rule. Repeating the request changes only `interval_s`.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: create_downsampling_rule
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_model_mismatch, downsampling_rule_exists, rate_limited, quota_exceeded]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: The source, the windows, the target and the schedule.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DownsamplingRuleToCreate'}
+            examples:
+              hours:
+                summary: The average and the greatest of each hour.
+                value: {collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max]}
+      responses:
+        '200':
+          description: The rule exists.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DownsamplingRule'}
+              examples:
+                hours:
+                  value: {collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max], zone: UTC, interval_s: 3600, job_id: downsampling-5d41402abc4b, created_at: '2026-11-23T08:15:31.004Z'}
+  /namespaces/{namespace}/downsampling/{into}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/DownsamplingTarget'
+    delete:
+      operationId: dropDownsamplingRule
+      tags: [Series]
+      summary: Drop a downsampling rule.
+      description: Both collections keep their points.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: drop_downsampling_rule, result: dropped}
+      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, downsampling_rule_not_found]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: It was dropped.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Dropped'}
+              examples:
+                dropped:
+                  value: {dropped: cpu_hourly}
   /timeseries/query:
     post:
       operationId: queryPoints
@@ -6215,6 +6309,13 @@ components:
       description: A token that was created for this saved query. Prefer the header Authorization, since proxies log URLs.
       schema: {type: string}
       example: secret
+    DownsamplingTarget:
+      name: into
+      in: path
+      description: The collection that the rule writes to.
+      required: true
+      schema: {$ref: '#/components/schemas/Name'}
+      example: cpu_hourly
     SavedQuery:
       name: name
       in: path
@@ -8468,6 +8569,63 @@ components:
         zone: {type: string, maxLength: 100, description: 'The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.'}
         unit: {description: 'The unit of numeric times in request and response. Default: ms.', $ref: '#/components/schemas/TimeUnit'}
         namespace: {description: "The collection's namespace. Default: `default`.", $ref: '#/components/schemas/Name'}
+    DownsamplingRuleToCreate:
+      type: object
+      description: The source, the windows, the target and the schedule.
+      additionalProperties: false
+      required: [collection, into, every, aggregates]
+      properties:
+        collection: {description: A collection of model timeseries., $ref: '#/components/schemas/Name'}
+        into: {description: 'The target collection, a different one in the same namespace.', $ref: '#/components/schemas/Name'}
+        every: {type: string, maxLength: 100, description: 'The window length: `5m`, `1h`, `1d`.'}
+        aggregates:
+          type: array
+          description: |
+            The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`, or
+            a percentile like `p99`. `usage` becomes `usage_avg`.
+          minItems: 1
+          maxItems: 20
+          items: {type: string, description: An aggregate.}
+        by:
+          type: array
+          description: 'The tags to group series by. Default: no grouping.'
+          maxItems: 64
+          items: {type: string, maxLength: 256, description: The name of a tag.}
+        zone: {type: string, maxLength: 100, description: 'The time zone that windows align to. Default: UTC.'}
+        interval_s: {type: integer, format: int32, minimum: 1, maximum: 86400, description: 'The seconds between runs. Default: the window length, but at least a minute and at most an hour.'}
+    DownsamplingRule:
+      type: object
+      description: A downsampling rule and its state.
+      required: [collection, into, every, aggregates, zone, interval_s, job_id, created_at]
+      properties:
+        collection: {description: Its source., $ref: '#/components/schemas/Name'}
+        into: {description: 'Its target, which identifies it.', $ref: '#/components/schemas/Name'}
+        every: {type: string, description: The window length.}
+        aggregates:
+          type: array
+          description: The aggregates that it stores.
+          items: {type: string, description: An aggregate.}
+        by:
+          type: array
+          description: The tags that it groups series by; missing if it does not group them.
+          items: {type: string, description: The name of a tag.}
+        zone: {type: string, description: The time zone that windows align to.}
+        interval_s: {description: The seconds between runs., $ref: '#/components/schemas/Count'}
+        job_id: {description: The id of its running or last job., $ref: '#/components/schemas/Name'}
+        created_at: {type: string, format: date-time, description: When it was created.}
+        last_run_at: {type: string, format: date-time, description: When its last run began; missing before the first.}
+        lag_s: {description: 'The target reflects all points that were written at least this many seconds ago. Missing until a run has finished.', $ref: '#/components/schemas/Count'}
+        last_error: {type: string, description: What went wrong in its last run; missing once a run has succeeded.}
+    DownsamplingRuleList:
+      type: object
+      description: A page of downsampling rules.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The rules, in the order of their targets.'
+          items: {$ref: '#/components/schemas/DownsamplingRule'}
+        cursor: {type: string, description: Where the next page begins; missing on the last.}
     PointsDownsampling:
       type: object
       description: The source, the windows and the target.
@@ -8981,8 +9139,8 @@ components:
         kind:
           type: string
           description: >-
-            `backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`, `repair`,
-            `restore` or `validation`. Later releases may add kinds.
+            `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`,
+            `repair`, `restore` or `validation`. Later releases may add kinds.
         description: {type: string, description: What it works on.}
         namespace: {type: string, description: Its tenant; missing for work on the cluster.}
         collection: {type: string, description: 'Its collection, if it has one.'}

@@ -42,6 +42,8 @@ _ARGUMENTS: Final = frozenset(
         ("graphPaths", "target"),
         ("downsamplePoints", "collection"),
         ("downsamplePoints", "into"),
+        ("createDownsamplingRule", "collection"),
+        ("createDownsamplingRule", "into"),
         ("queryPoints", "collection"),
         ("search", "collection"),
         ("search", "query"),

@@ -481,6 +481,10 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "appendPoints": ({"collection": "cpu", "series": [{"time": [1], "values": {"usage": [1.5]}}]}, {}),
     "downsamplePoints": ({"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["avg"]}, {}),
     "queryPoints": ({"collection": "cpu"}, {}),
+    "createDownsamplingRule": (
+        {"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["avg"]},
+        {"namespace": "spec"},
+    ),
     "createGraph": ({"name": "x", "edge_definitions": []}, {"namespace": "spec"}),
     "saveQuery": ({"query": "RETURN 1"}, {"namespace": "spec", "name": "x"}),
     "graphTraverse": ({"start": "docs/a"}, {}),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from server.tests.integration.cases import Call, Case, Stage, call, name
+from server.tests.integration.cases import Call, Case, Stage, call, name, reused
 
 _SERIES: dict[str, object] = {
     "tags": {"host": "a"},
@@ -123,4 +123,58 @@ _DOWNSAMPLINGS = [
     ],
 ]
 
-SERIES_CASES = [*_APPENDS, *_QUERIES, *_DOWNSAMPLINGS]
+
+def _rule(stage: Stage, **more: object) -> Call:
+    stage.client.call("appendPoints", _APPEND, expect=200)
+    return call(_HOURS | {"collection": "cpu", "into": name()} | more, namespace="spec")
+
+
+def new_rule(stage: Stage) -> str:
+    """Return the target of a new rule in the namespace spec."""
+    return str(
+        stage.client.call("createDownsamplingRule", _rule(stage).body, namespace="spec", expect=200).json()["into"]
+    )
+
+
+_REFUSED_RULES: list[tuple[str, dict[str, object]]] = [
+    ("invalid_body", {"into": "cpu"}),
+    ("invalid_body", {"aggregates": ["rate"]}),
+    ("invalid_body", {"aggregates": ["best"]}),
+    ("invalid_body", {"aggregates": []}),
+    ("invalid_body", {"every": "0d"}),
+    ("invalid_body", {"zone": "Mars"}),
+    ("invalid_body", {"interval_s": 0}),
+    ("collection_not_found", {"collection": "nothing"}),
+    ("collection_model_mismatch", {"collection": "docs"}),
+    ("collection_model_mismatch", {"into": "docs"}),
+]
+_CREATE, _DROP = "createDownsamplingRule", "dropDownsamplingRule"
+_RULES = [
+    Case(_CREATE, 200, lambda stage: _rule(stage, by=["host"], zone="Asia/Kolkata")),
+    Case(_CREATE, 200, lambda stage: _rule(stage, into=new_rule(stage), interval_s=86_400)),
+    Case(_CREATE, "downsampling_rule_exists", lambda stage: _rule(stage, into=new_rule(stage), every="2h")),
+    Case(_CREATE, "invalid_body", lambda stage: _rule(stage, collection=new_rule(stage), into="cpu")),
+    Case(_CREATE, "invalid_body", lambda stage: _rule(stage, collection=_brief(stage), every="1w")),
+    *[Case(_CREATE, code, lambda stage, wrong=wrong: _rule(stage, **wrong)) for code, wrong in _REFUSED_RULES],  # type: ignore[misc]
+    Case(_CREATE, "namespace_not_found", lambda stage: call(_rule(stage).body, namespace="nowhere")),
+    Case(
+        _CREATE,
+        "idempotency_key_reused",
+        lambda stage: call(_rule(stage).body, namespace="spec", headers=reused(stage, _CREATE, _rule(stage))),
+    ),
+    Case("listDownsamplingRules", 200, lambda stage: call(namespace="spec", query=f"limit=1&{new_rule(stage)[:0]}")),
+    Case("listDownsamplingRules", "namespace_not_found", lambda _: call(namespace="nowhere")),
+    Case("listDownsamplingRules", "invalid_cursor", lambda _: call(namespace="spec", query="cursor=abcd")),
+    Case(_DROP, 200, lambda stage: call(namespace="spec", into=new_rule(stage))),
+    Case(_DROP, "downsampling_rule_not_found", lambda _: call(namespace="spec", into="docs")),
+    Case(_DROP, "namespace_not_found", lambda _: call(namespace="nowhere", into="hours")),
+    Case(
+        _DROP,
+        "idempotency_key_reused",
+        lambda stage: call(
+            namespace="spec", into=name(), headers=reused(stage, _DROP, call(namespace="spec", into=new_rule(stage)))
+        ),
+    ),
+]
+
+SERIES_CASES = [*_APPENDS, *_QUERIES, *_DOWNSAMPLINGS, *_RULES]

@@ -31,7 +31,7 @@ from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
 from server.tests.integration.saved_cases import SAVED_CASES
 from server.tests.integration.schema_cases import SCHEMA_CASES
-from server.tests.integration.series_cases import SERIES_CASES
+from server.tests.integration.series_cases import SERIES_CASES, new_rule
 from server.tests.integration.transaction_cases import TRANSACTION_CASES
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.rawhttp import RawConnection, Reply, exchange, request
@@ -99,6 +99,7 @@ USE_THE_RESERVE = {
     "startQuery", *JOB_CONTROLS,
     "deleteEntity", "deleteByKey", "batchDelete", "dropNamespace", "dropCollection", "truncateCollection",
     "renameCollection", "dropIndex", "dropGraph", "dropSavedQuery", "revokeToken", "logOut", "removeUser",
+    "dropDownsamplingRule",
 }  # fmt: skip
 NEEDS_OTHER_NODES = {
     "adminRemoveNode", "adminDrainNode", "adminUndrainNode", "adminReplaceReplica", "adminRevokeJoinToken",
@@ -267,6 +268,7 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     there = {**docs, "key": "there"}
     stage.client.call("putByKey", {}, at=there, expect=201)
     stage.client.call("appendPoints", BODIES["appendPoints"][0], expect=200)
+    rule, target = BODIES["createDownsamplingRule"][0], new_rule(stage)
     restore_id = begun(stage)
     numbers = itertools.cycle((5, 7))  # the number that is set already would change nothing
     return {
@@ -283,6 +285,8 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "nextValue": lambda client: client.call("nextValue", namespace="spec", sequence=name()),
         "appendPoints": lambda client: client.call("appendPoints", BODIES["appendPoints"][0]),
         "downsamplePoints": lambda client: client.call("downsamplePoints", BODIES["downsamplePoints"][0]),
+        "createDownsamplingRule": lambda client: client.call("createDownsamplingRule", rule, namespace="spec"),
+        "dropDownsamplingRule": lambda client: client.call("dropDownsamplingRule", namespace="spec", into=target),
         "writeLines": lambda client: client.call("writeLines", LINE, headers=TEXT),
         "writeLinesV1": lambda client: client.call("writeLinesV1", LINE, headers=TEXT),
         "prometheusWrite": lambda client: client.call("prometheusWrite", SAMPLE, headers=MESSAGE),
@@ -355,7 +359,8 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
 def test_every_write_is_refused_when_the_queue_is_full(fleet: Fleet) -> None:
     node = fleet.start()
     stage = Stage(SpecClient(node.port))
-    writes = _writes(stage)
+    writes, rule = _writes(stage), BODIES["createDownsamplingRule"][0]
+    targets = [one["into"] for one in stage.client.call("listDownsamplingRules", namespace="spec").json()["items"]]
     assert node.stop() == 0
     node.settings["limits.proposals_max"] = 1  # what the node itself has to write may take that place at any time
     node.start()
@@ -371,6 +376,10 @@ def test_every_write_is_refused_when_the_queue_is_full(fleet: Fleet) -> None:
         ),
         "dropGraph": lambda: (
             client.call("createGraph", {"name": "dropped", "edge_definitions": []}, namespace="spec").status == 201
+        ),
+        "dropDownsamplingRule": lambda: all(
+            client.call("createDownsamplingRule", rule | {"into": into}, namespace="spec").status == 200
+            for into in targets
         ),
         "deleteEntity": lambda: client.call("putEntity", {}, urn=stage.entity).status == 201,
         "deleteByKey": lambda: (

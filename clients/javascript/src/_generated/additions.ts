@@ -65,6 +65,6 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "search",
+    "createDownsamplingRule", "dropDownsamplingRule", "listDownsamplingRules", "search",
   ],
 };

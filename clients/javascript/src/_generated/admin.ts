@@ -11,6 +11,7 @@ import type {
   AlterCollectionOptions,
   AlterNamespaceOptions,
   CreateCollectionOptions,
+  CreateDownsamplingRuleOptions,
   CreateExportOptions,
   CreateGraphOptions,
   CreateImportOptions,
@@ -58,6 +59,7 @@ import type {
   CollectionSchema,
   DetachedQuery,
   DetachedQueryList,
+  DownsamplingRule,
   EdgeDefinition,
   FieldSample,
   FileExport,
@@ -641,6 +643,60 @@ export class Admin {
    */
   async downsamplePoints(collection: string, into: string, options: DownsamplePointsOptions): Promise<number> {
     return this.#client.downsamplePoints(collection, into, options);
+  }
+
+  /**
+   * List the downsampling rules of a namespace.
+   *
+   * In the order of their targets, each with its last run, its lag and its last
+   * error.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listDownsamplingRules(options: CallOptions & NamespaceOption = {}): Promise<DownsamplingRule[]> {
+    return this.#client.listDownsamplingRules(options);
+  }
+
+  /**
+   * Keep a collection up to date with aggregates of another.
+   *
+   * A job downsamples the existing points at once. Every `intervalS` it then
+   * recomputes the windows that have gained points, however late. A window that
+   * starts before the retention of `collection` does not overwrite a value in
+   * `into`.
+   *
+   * `into` is created if it is missing, and can have one rule. Repeating the
+   * request changes only `intervalS`.
+   *
+   * @param collection A collection of model timeseries.
+   * @param into The target collection, a different one in the same namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ConflictError: A different downsampling rule already writes to this
+   * collection.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async createDownsamplingRule(
+    collection: string,
+    into: string,
+    options: CreateDownsamplingRuleOptions,
+  ): Promise<DownsamplingRule> {
+    return this.#client.createDownsamplingRule(collection, into, options);
+  }
+
+  /**
+   * Drop a downsampling rule.
+   *
+   * Both collections keep their points.
+   *
+   * @param into The collection that the rule writes to.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: No downsampling rule writes to this collection.
+   */
+  async dropDownsamplingRule(into: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
+    return this.#client.dropDownsamplingRule(into, options);
   }
 
   /**

@@ -258,6 +258,18 @@ export const ErrorCode = {
    */
   GRAPH_NOT_FOUND: "graph_not_found",
   /**
+   * 404: No downsampling rule writes to this collection.
+   *
+   * Remedy: Name the target of the rule, as listDownsamplingRules shows it.
+   */
+  DOWNSAMPLING_RULE_NOT_FOUND: "downsampling_rule_not_found",
+  /**
+   * 409: A different downsampling rule already writes to this collection.
+   *
+   * Remedy: Choose another target, or drop that rule first.
+   */
+  DOWNSAMPLING_RULE_EXISTS: "downsampling_rule_exists",
+  /**
    * 404: There is no saved query of this name in the namespace.
    *
    * Remedy: Save it, or check the name with listSavedQueries.
@@ -1089,6 +1101,20 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "graph_not_found",
     status: 404,
     title: "Graph not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  downsampling_rule_not_found: {
+    code: "downsampling_rule_not_found",
+    status: 404,
+    title: "Downsampling rule not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  downsampling_rule_exists: {
+    code: "downsampling_rule_exists",
+    status: 409,
+    title: "Downsampling rule exists",
     retryable: "no",
     itemOnly: false,
   },

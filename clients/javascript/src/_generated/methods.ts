@@ -46,6 +46,7 @@ import {
   type CollectionSchema,
   type DetachedQuery,
   type DetachedQueryList,
+  type DownsamplingRule,
   type EdgeDefinition,
   EdgeDirection,
   ExportFormat,
@@ -121,6 +122,8 @@ import {
   isDetachedQuery,
   isDetachedQueryList,
   isDetachedQueryRows,
+  isDownsamplingRule,
+  isDownsamplingRuleList,
   isDropped,
   isFieldSample,
   isFileExport,
@@ -195,6 +198,7 @@ export type {
   DetachedQueryList,
   DiskStatus,
   Document,
+  DownsamplingRule,
   Duplicate,
   EdgeDefinition,
   FieldSample,
@@ -747,6 +751,31 @@ export interface DownsamplePointsOptions extends CallOptions, NamespaceOption {
 
   /** The time zone that windows align to. Default: UTC. */
   readonly zone?: string;
+}
+
+/** Options of `createDownsamplingRule`. */
+export interface CreateDownsamplingRuleOptions extends WriteOptions, NamespaceOption {
+  /** The window length: `5m`, `1h`, `1d`. */
+  readonly every: string;
+
+  /**
+   * The aggregates to store per field and window: `avg`, `min`, `max`, `sum`,
+   * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
+   * becomes `usage_avg`.
+   */
+  readonly aggregates: readonly string[];
+
+  /** The tags to group series by. Default: no grouping. */
+  readonly by?: readonly string[];
+
+  /** The time zone that windows align to. Default: UTC. */
+  readonly zone?: string;
+
+  /**
+   * The seconds between runs. Default: the window length, but at least a minute
+   * and at most an hour.
+   */
+  readonly intervalS?: number;
 }
 
 /** Options of `queryPoints`. */
@@ -2369,6 +2398,84 @@ export abstract class OperationMethods {
       },
     });
     return response.points;
+  }
+
+  /**
+   * List the downsampling rules of a namespace.
+   *
+   * In the order of their targets, each with its last run, its lag and its last
+   * error.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listDownsamplingRules(options: CallOptions & NamespaceOption = {}): Promise<DownsamplingRule[]> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    return invokePaged(this.#core, "listDownsamplingRules", isDownsamplingRuleList, options);
+  }
+
+  /**
+   * Keep a collection up to date with aggregates of another.
+   *
+   * A job downsamples the existing points at once. Every `intervalS` it then
+   * recomputes the windows that have gained points, however late. A window that
+   * starts before the retention of `collection` does not overwrite a value in
+   * `into`.
+   *
+   * `into` is created if it is missing, and can have one rule. Repeating the
+   * request changes only `intervalS`.
+   *
+   * @param collection A collection of model timeseries.
+   * @param into The target collection, a different one in the same namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ConflictError: A different downsampling rule already writes to this
+   * collection.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async createDownsamplingRule(
+    collection: string,
+    into: string,
+    options: CreateDownsamplingRuleOptions,
+  ): Promise<DownsamplingRule> {
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "every",
+      "aggregates",
+      "by",
+      "zone",
+      "intervalS",
+    ]);
+    return invoke(this.#core, "createDownsamplingRule", isDownsamplingRule, options, {
+      body: {
+        collection: checkName(collection, "collection"),
+        into: checkName(into, "into"),
+        every: options.every,
+        aggregates: options.aggregates,
+        by: options.by,
+        zone: options.zone,
+        interval_s: options.intervalS,
+      },
+    });
+  }
+
+  /**
+   * Drop a downsampling rule.
+   *
+   * Both collections keep their points.
+   *
+   * @param into The collection that the rule writes to.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: No downsampling rule writes to this collection.
+   */
+  async dropDownsamplingRule(into: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
+    const response = await invoke(this.#core, "dropDownsamplingRule", isDropped, options, {
+      path: { into: checkName(into, "into") },
+    });
+    return response.dropped;
   }
 
   /**
@@ -4035,6 +4142,33 @@ export abstract class HandleOperations {
    */
   async downsamplePoints(into: string, options: Omit<DownsamplePointsOptions, "namespace">): Promise<number> {
     return this.client.downsamplePoints(this.name, into, bindOptions(options, { namespace: this.namespace }));
+  }
+
+  /**
+   * Keep a collection up to date with aggregates of another.
+   *
+   * A job downsamples the existing points at once. Every `intervalS` it then
+   * recomputes the windows that have gained points, however late. A window that
+   * starts before the retention of `collection` does not overwrite a value in
+   * `into`.
+   *
+   * `into` is created if it is missing, and can have one rule. Repeating the
+   * request changes only `intervalS`.
+   *
+   * @param into The target collection, a different one in the same namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ConflictError: A different downsampling rule already writes to this
+   * collection.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async createDownsamplingRule(
+    into: string,
+    options: Omit<CreateDownsamplingRuleOptions, "namespace">,
+  ): Promise<DownsamplingRule> {
+    return this.client.createDownsamplingRule(this.name, into, bindOptions(options, { namespace: this.namespace }));
   }
 
   /**

@@ -2992,6 +2992,88 @@ export interface PointsQuery {
   readonly namespace?: string;
 }
 
+/** The source, the windows, the target and the schedule. */
+export interface DownsamplingRuleToCreate {
+  /** A collection of model timeseries. */
+  readonly collection: string;
+
+  /** The target collection, a different one in the same namespace. */
+  readonly into: string;
+
+  /** The window length: `5m`, `1h`, `1d`. */
+  readonly every: string;
+
+  /**
+   * The aggregates to store per field and window: `avg`, `min`, `max`, `sum`,
+   * `count`, `first`, `last`, `stddev`, or a percentile like `p99`. `usage`
+   * becomes `usage_avg`.
+   */
+  readonly aggregates: readonly string[];
+
+  /** The tags to group series by. Default: no grouping. */
+  readonly by?: readonly string[];
+
+  /** The time zone that windows align to. Default: UTC. */
+  readonly zone?: string;
+
+  /**
+   * The seconds between runs. Default: the window length, but at least a minute
+   * and at most an hour.
+   */
+  readonly interval_s?: number;
+}
+
+/** A downsampling rule and its state. */
+export interface DownsamplingRule {
+  /** Its source. */
+  readonly collection: string;
+
+  /** Its target, which identifies it. */
+  readonly into: string;
+
+  /** The window length. */
+  readonly every: string;
+
+  /** The aggregates that it stores. */
+  readonly aggregates: readonly string[];
+
+  /** The tags that it groups series by; missing if it does not group them. */
+  readonly by?: readonly string[];
+
+  /** The time zone that windows align to. */
+  readonly zone: string;
+
+  /** The seconds between runs. */
+  readonly interval_s: number;
+
+  /** The id of its running or last job. */
+  readonly job_id: string;
+
+  /** When it was created. */
+  readonly created_at: string;
+
+  /** When its last run began; missing before the first. */
+  readonly last_run_at?: string;
+
+  /**
+   * The target reflects all points that were written at least this many seconds
+   * ago. Missing until a run has finished.
+   */
+  readonly lag_s?: number;
+
+  /** What went wrong in its last run; missing once a run has succeeded. */
+  readonly last_error?: string;
+}
+
+/** A page of downsampling rules. */
+export interface DownsamplingRuleList {
+  /** The rules, in the order of their targets. */
+  readonly items: readonly DownsamplingRule[];
+
+  /** Where the next page begins; missing on the last. */
+  readonly cursor?: string;
+}
+
 /** The source, the windows and the target. */
 export interface PointsDownsampling {
   /** A collection of model timeseries. */
@@ -3585,9 +3667,9 @@ export interface Job {
   readonly job_id: string;
 
   /**
-   * `backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`,
-   * `query`, `rebalance`, `repair`, `restore` or `validation`. Later releases
-   * may add kinds.
+   * `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`,
+   * `key_rotation`, `query`, `rebalance`, `repair`, `restore` or `validation`.
+   * Later releases may add kinds.
    */
   readonly kind: string;
 

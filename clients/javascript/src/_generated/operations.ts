@@ -63,6 +63,9 @@ export type OperationId =
   | "vectorSearch"
   | "appendPoints"
   | "downsamplePoints"
+  | "listDownsamplingRules"
+  | "createDownsamplingRule"
+  | "dropDownsamplingRule"
   | "queryPoints"
   | "queryAql"
   | "queryNext"
@@ -620,6 +623,30 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/timeseries/downsample",
     idempotent: true,
     isKeyed: false,
+    isRead: false,
+  },
+  listDownsamplingRules: {
+    operationId: "listDownsamplingRules",
+    method: "GET",
+    path: "/namespaces/{namespace}/downsampling",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  createDownsamplingRule: {
+    operationId: "createDownsamplingRule",
+    method: "POST",
+    path: "/namespaces/{namespace}/downsampling",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  dropDownsamplingRule: {
+    operationId: "dropDownsamplingRule",
+    method: "DELETE",
+    path: "/namespaces/{namespace}/downsampling/{into}",
+    idempotent: false,
+    isKeyed: true,
     isRead: false,
   },
   queryPoints: {

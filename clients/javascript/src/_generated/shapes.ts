@@ -50,6 +50,8 @@ import type {
   DetachedQueryList,
   DetachedQueryRows,
   DiskStatus,
+  DownsamplingRule,
+  DownsamplingRuleList,
   Dropped,
   Duplicate,
   EntityList,
@@ -626,6 +628,26 @@ export const isVectorMatches: Shape<VectorMatches> = record<VectorMatches>({
 
 export const isPointsAppended: Shape<PointsAppended> = record<PointsAppended>({
   points: integer,
+});
+
+export const isDownsamplingRule: Shape<DownsamplingRule> = record<DownsamplingRule>({
+  collection: text,
+  into: text,
+  every: text,
+  aggregates: list(text),
+  by: optional(list(text)),
+  zone: text,
+  interval_s: integer,
+  job_id: text,
+  created_at: text,
+  last_run_at: optional(text),
+  lag_s: optional(integer),
+  last_error: optional(text),
+});
+
+export const isDownsamplingRuleList: Shape<DownsamplingRuleList> = record<DownsamplingRuleList>({
+  items: list(isDownsamplingRule),
+  cursor: optional(text),
 });
 
 export const isSeriesFound: Shape<SeriesFound> = record<SeriesFound>({

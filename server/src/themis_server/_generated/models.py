@@ -80,6 +80,9 @@ __all__ = [
     "DocumentReadOp",
     "DocumentWrite",
     "DocumentWriteOp",
+    "DownsamplingRule",
+    "DownsamplingRuleList",
+    "DownsamplingRuleToCreate",
     "Dropped",
     "Duplicate",
     "EdgeDefinition",
@@ -2661,6 +2664,89 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """The collection's namespace. Default: `default`."""
 
 
+class DownsamplingRuleToCreate(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True
+):
+    """The source, the windows, the target and the schedule."""
+
+    collection: Annotated[
+        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+    ]
+    """A collection of model timeseries."""
+
+    into: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+    """The target collection, a different one in the same namespace."""
+
+    every: Annotated[str, msgspec.Meta(max_length=100)]
+    """The window length: `5m`, `1h`, `1d`."""
+
+    aggregates: Annotated[list[str], msgspec.Meta(min_length=1)]
+    """The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`,
+    or a percentile like `p99`. `usage` becomes `usage_avg`.
+    """
+
+    by: list[Annotated[str, msgspec.Meta(max_length=256)]] | msgspec.UnsetType = msgspec.UNSET
+    """The tags to group series by. Default: no grouping."""
+
+    zone: Annotated[str, msgspec.Meta(max_length=100)] | msgspec.UnsetType = msgspec.UNSET
+    """The time zone that windows align to. Default: UTC."""
+
+    interval_s: Annotated[int, msgspec.Meta(ge=1, le=86400)] | msgspec.UnsetType = msgspec.UNSET
+    """The seconds between runs. Default: the window length, but at least a minute and at most an hour."""
+
+
+class DownsamplingRule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A downsampling rule and its state."""
+
+    collection: str
+    """Its source."""
+
+    into: str
+    """Its target, which identifies it."""
+
+    every: str
+    """The window length."""
+
+    aggregates: list[str]
+    """The aggregates that it stores."""
+
+    by: list[str] | None = None
+    """The tags that it groups series by; missing if it does not group them."""
+
+    zone: str
+    """The time zone that windows align to."""
+
+    interval_s: int
+    """The seconds between runs."""
+
+    job_id: str
+    """The id of its running or last job."""
+
+    created_at: datetime.datetime
+    """When it was created."""
+
+    last_run_at: datetime.datetime | None = None
+    """When its last run began; missing before the first."""
+
+    lag_s: int | None = None
+    """The target reflects all points that were written at least this many seconds ago. Missing until a run has
+    finished.
+    """
+
+    last_error: str | None = None
+    """What went wrong in its last run; missing once a run has succeeded."""
+
+
+class DownsamplingRuleList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of downsampling rules."""
+
+    items: list[DownsamplingRule]
+    """The rules, in the order of their targets."""
+
+    cursor: str | None = None
+    """Where the next page begins; missing on the last."""
+
+
 class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """The source, the windows and the target."""
 
@@ -3231,8 +3317,8 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its id. That of a detached query is the id of the query."""
 
     kind: str
-    """`backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`, `repair`,
-    `restore` or `validation`. Later releases may add kinds.
+    """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
+    `rebalance`, `repair`, `restore` or `validation`. Later releases may add kinds.
     """
 
     description: str | None = None

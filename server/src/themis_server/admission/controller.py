@@ -28,6 +28,7 @@ JobKind: TypeAlias = Literal[
     "repair",
     "import",
     "query",
+    "downsampling",
 ]
 LoadSensor: TypeAlias = Callable[[], AbstractContextManager[Callable[[], Sequence[QueueLoad]]]]
 """Measures during a block, and yields a function that returns the load since its last call."""

@@ -143,6 +143,9 @@ def _collection(source: Definitions, selection: Selection, notes: list[str]) -> 
         names = ", ".join([key.name for key in schema.foreign_keys])
         notes.append(f"a collection restored alone has no foreign keys; set its schema again to get back: {names}")
         schema = replace(schema, foreign_keys=())
+    if name != definition.name and definition.record.downsampling is not None:
+        notes.append(f"the copy {name} has no downsampling rule, so it stays as it was")
+        definition = replace(definition, record=replace(definition.record, downsampling=None))
     namespaces = {definition.namespace: source.namespaces[definition.namespace]}
     return Definitions(namespaces, [replace(definition, name=name, schema=schema)])
 

@@ -34,6 +34,7 @@ _LOST_RACE = {
     ErrorCode.INDEX_NOT_FOUND,
     ErrorCode.GRAPH_EXISTS,
     ErrorCode.GRAPH_NOT_FOUND,
+    ErrorCode.DOWNSAMPLING_RULE_NOT_FOUND,
     ErrorCode.METADATA_CONFLICT,
 }
 """Errors of a change that lost a race, possibly against a retry of itself."""

@@ -170,6 +170,18 @@ class PendingFence(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether their data waits for a backup. A restore that overwrites a collection then leaves a fence too."""
 
 
+class DownsamplingRule(msgspec.Struct, frozen=True, omit_defaults=True):
+    """Keeps the collection that has it up to date with aggregates of another (see `maintenance.downsampling`)."""
+
+    source: str
+    every: str
+    aggregates: tuple[str, ...]
+    by: tuple[str, ...] | None
+    zone: str
+    interval_s: int
+    created_ms: int
+
+
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A collection as stored."""
 
@@ -189,6 +201,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     is_truncated: bool = False
     """Whether a truncate has ever changed its id."""
     pending_fence: PendingFence | None = None
+    downsampling: DownsamplingRule | None = None
 
 
 class Uniqueness(StrEnum):

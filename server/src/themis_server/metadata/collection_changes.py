@@ -44,6 +44,7 @@ async def truncate(
     ids = iter(range(taken.first, taken.first + count))
     fence = PendingFence(tuple(stored_ids([collection])), is_retained)
     record = CollectionRecord(next(ids), old.model, old.options, old.created_ms, is_truncated=True, pending_fence=fence)
+    record = replace(record, downsampling=old.downsampling)
     if old.options.change_images:  # active at once: nobody can write under the new id without knowing its log
         record = replace(record, change_log=ChangeLog(prefix_placed(next(ids)) if slot is None else next(ids), ORIGIN))
     empty, key = collection._replace(id=record.id), collection_key(collection)
@@ -67,7 +68,7 @@ def require_renamable(catalog: Catalog, collection: Collection, name: str) -> Tr
 
 
 async def rename(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> None:
-    """Rename a collection, also in the foreign keys and graphs that name it.
+    """Rename a collection, also in the foreign keys, graphs and downsampling rules that name it.
 
     Raises:
         ThemisServerError: collection_exists, required_by_constraint, restore_conflict, metadata_conflict.
@@ -92,12 +93,15 @@ async def clear_fence(catalog: Catalog, collection: Collection) -> None:
 
 
 def _renamed_references(catalog: Catalog, collection: Collection, new: str) -> Iterator[tuple[Put, int]]:
-    """Yield the new record and the current revision of each schema and graph that names a collection."""
+    """Yield the new record and the current revision of each schema, graph and rule that names a collection."""
 
     def renamed(name: str) -> str:
         return new if name == collection.name else name
 
     for child in catalog.collections.get(collection.namespace, {}).values():
+        if (rule := child.record.downsampling) is not None and rule.source == collection.name != child.name:
+            target = replace(child.record, downsampling=replace(rule, source=new))
+            yield _put(collection_key(child), target), child.revision
         if (schema := child.schema) is not None:
             keys = tuple([replace(key, references=renamed(key.references)) for key in schema.record.foreign_keys])
             if keys != schema.record.foreign_keys:

@@ -29,6 +29,7 @@ from themis_server.api.handlers.changes import ChangeHandlers
 from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.detached_queries import DetachedQueryHandlers
 from themis_server.api.handlers.documents import DocumentHandlers
+from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandlers
 from themis_server.api.handlers.entity import EntityHandlers
 from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
@@ -102,6 +103,8 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
+from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
+from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.local_cache import LocalCache
@@ -305,6 +308,9 @@ def build_services(components: Components) -> Services:
     )
     dropped = components.instruments.points_dropped
     appending = PointWriter(gateway, clock, dropped.labels("retention"))
+    downsampler = Downsampler(gateway.resolver, asking, appending, clock)
+    rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
+    gateway.jobs.register(DownsamplingResumer(rule_runs))
 
     def admit(sock: socket.socket, principal: Principal) -> None:
         edge.admit(sock, principal)  # `edge` is created last, from all handlers
@@ -369,14 +375,8 @@ def build_services(components: Components) -> Services:
         ExportHandlers(exports, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
-        TimeSeriesHandlers(
-            gateway,
-            appending,
-            asking,
-            Downsampler(gateway.resolver, asking, appending, clock),
-            clock,
-            strict_json=limits.strict_json,
-        ),
+        TimeSeriesHandlers(gateway, appending, asking, downsampler, clock, strict_json=limits.strict_json),
+        DownsamplingRuleHandlers(gateway, changes, components.store, clock, strict_json=limits.strict_json),
         AgentHandlers(gateway, appending, reading, clock, dropped),
         InfluxqlHandlers(
             components.freshness, gateway.access, clock, auto_create_collections=config.catalog.auto_create_collections

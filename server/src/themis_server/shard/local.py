@@ -15,7 +15,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
 from themis_server.metadata.topology import TopologyView, group_name
-from themis_server.shard import feed_reads, log_reads, points
+from themis_server.shard import feed_reads, log_reads, new_points, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.errors import Reason, Rejected, damaged
@@ -543,7 +543,8 @@ def _storage_failure(error: CorruptionError | ViewLost, group: int) -> Failure:
 
 
 def _read_points(replica: Replica, part: PointsPart) -> Sequence[object]:
-    return *points.read(replica.engine, part), replica.is_dropped(part.collection)
+    page = points.read(replica.engine, part) if part.since is None else new_points.read(replica, part, part.since)
+    return *page, replica.is_dropped(part.collection)
 
 
 def _read_feed(replica: Replica, part: FeedPart) -> feed_reads.FeedPage:

@@ -85,6 +85,7 @@ class PointCompactor:
             finally:
                 view.release()
             for step in due:
+                replica.block_versions.note(collection.id, bucket, max([one for _, one, _ in step.blocks], default=0))
                 command = CompactPoints(collection.id, bucket, step.replaced, step.blocks, move.id)
                 await replica.propose(encode_command(command))
                 replica.rewrites[collection.id] += 1

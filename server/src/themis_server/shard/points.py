@@ -60,7 +60,7 @@ def _scan(engine: Reader, part: PointsPart, wanted: frozenset[bytes]) -> Iterato
         start, end = max(start, begin), keys.points(group, collection, part.last + 1, MULTI_SERIES, 0)
         yield from _skip_scan(engine, part, wanted, start, end) if wanted else engine.scan(start, end)
         return
-    for bucket in _buckets(engine, part):
+    for bucket in buckets(engine, part):
         for series in (MULTI_SERIES, *sorted(wanted)):
             start = keys.points(group, collection, bucket, series, 0)
             end = keys.after_prefix(start[:-8])
@@ -85,7 +85,7 @@ def _skip_scan(
         start = max(last + b"\0", keys.points(part.group, part.collection, *following, 0))
 
 
-def _buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
+def buckets(engine: Reader, part: PointsPart) -> Iterator[int]:
     """Yield the buckets that have points."""
     bucket, end = part.first, keys.points(part.group, part.collection, part.last + 1, MULTI_SERIES, 0)
     if part.after:

@@ -14,6 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.barriers import Failures, wait_for_barriers
+from themis_server.shard.block_versions import BlockVersions
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.leadership import is_confirmed, leader_claim
 from themis_server.shard.lock_queue import LockQueue
@@ -123,6 +124,7 @@ class Replica:
         """By collection: the bytes of the points that were appended through this replica (see `point_sizes`)."""
         self.rewrites = Counter[int]()
         """By collection: how often this replica has compacted or expired points."""
+        self.block_versions = BlockVersions()
         self.on_lag: Callable[[float], None] = lambda _: None
         """Called with the lag, in seconds, of each bounded or eventual read that it serves while not the leader."""
         self._pending = pending

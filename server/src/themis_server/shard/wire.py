@@ -125,6 +125,8 @@ class PointsPart(msgspec.Struct, array_like=True, frozen=True):
     after: Annotated[bytes, Meta(max_length=POINTS_KEY_BYTES)]
     """Bucket, series and version of the last row that was read; empty at the beginning."""
     bytes_max: _Bytes
+    since: _Count | None = None
+    """If set, only rows with a later version, of all series. A page may end with an empty row, to continue from."""
 
 
 class LookupPart(msgspec.Struct, array_like=True, frozen=True):

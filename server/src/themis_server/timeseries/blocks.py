@@ -86,6 +86,15 @@ def block_fields(raw: bytes) -> list[str]:
     return [column.name for column in _read(raw).columns]
 
 
+def block_span(raw: bytes) -> tuple[int, int]:
+    """Return the first and the last time of a block; raises `CorruptPoints`."""
+    try:
+        times = _times(_read(raw).times)
+    except (RuntimeError, ValueError) as error:
+        raise CorruptPoints(f"a block of points does not decode: {error}") from error
+    return times.item(0), times.item(-1)
+
+
 def decode_block(raw: bytes, names: Collection[str] = ()) -> Points:
     """Decode a block, with only the fields that have some `names` if any are given; raises `CorruptPoints`."""
     block = _read(raw)

@@ -203,6 +203,23 @@ def window_start(every: Step, time: int) -> int:
     return int(grid.starts(grid.of(np.array([time], np.int64)))[0])
 
 
+def nominal_length(every: Step) -> int:
+    """Return the nanoseconds of a window in which the clock is not changed; a month counts as 31 days."""
+    if isinstance(every, Calendar):
+        return every.count * (1 if every.unit == "day" else 31) * 86_400 * _SECOND
+    return every if isinstance(every, int) else every.nanoseconds
+
+
+def window_end(every: Step, time: int) -> int:
+    """Return the start of a window after the one that contains a time, usually the next; raises `InvalidWindow`."""
+    start, stride = window_start(every, time), nominal_length(every)
+    while start + stride < TIME_MAX:
+        if (end := window_start(every, start + stride)) > time:
+            return end
+        stride += min(stride, 3_600 * _SECOND)
+    return TIME_MAX
+
+
 def _edges(every: Calendar, first: int, last: int) -> list[int]:
     """Return the starts of the calendar windows that cover `first` to `last`."""
     if not 0 < every.count <= 100_000:

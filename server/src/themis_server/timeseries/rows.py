@@ -274,6 +274,12 @@ def row_fields(row: bytes) -> frozenset[str]:
     return frozenset([column.name for chunk in _chunks(row) for column in chunk.columns])
 
 
+def row_span(row: bytes) -> tuple[int, int]:
+    """Return the first and the last time of any series in a row."""
+    times = np.frombuffer(b"".join([chunk.times for chunk in _chunks(row)]), "<i8")
+    return int(times.min()), int(times.max())
+
+
 def _series_count(row: bytes) -> int:
     return int.from_bytes(row[1:_HEAD_BYTES])
 

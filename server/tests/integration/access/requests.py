@@ -144,6 +144,17 @@ def _drop_graph(stage: Stage) -> Request:
     return Request(at={"graph": "spare"})
 
 
+def _rule(stage: Stage) -> dict[str, object]:
+    stage.made("POST", "/namespaces/shop/collections", {"name": "spare", "model": "timeseries"})  # no run writes
+    into = stage.removed("/namespaces/shop/collections/hours")
+    return {"collection": stage.removed(_SPARE), "into": into, "every": "1h", "aggregates": ["avg"]}
+
+
+def _drop_rule(stage: Stage) -> Request:
+    stage.made("POST", "/namespaces/shop/downsampling", _rule(stage))
+    return Request(at={"into": "hours"})
+
+
 def _drop_query(stage: Stage) -> Request:
     stage.made("PUT", "/namespaces/shop/queries/spare", {"query": "RETURN 1"})
     return Request(at={"name": stage.removed("/namespaces/shop/queries/spare")})
@@ -240,6 +251,8 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "downsamplePoints": lambda s: s.body(
         collection="cpu", into=s.removed("/namespaces/shop/collections/hours"), every="1h", aggregates=["avg"]
     ),
+    "createDownsamplingRule": lambda s: Request(_rule(s)),
+    "dropDownsamplingRule": _drop_rule,
     "queryPoints": lambda s: s.body(collection="cpu"),
     "writeLines": lambda s: _line(s, "bucket"),
     "writeLinesV1": lambda s: _line(s, "db"),

@@ -35,6 +35,7 @@ NOT_RATE_LIMITED = {
     *("dropSavedQuery", "queryNext", "queryClose", "queryRunning", "queryStop", "querySlow", "createImport"),
     *("listDetachedQueries", "getDetachedQuery", "listDetachedQueryRows"),
     *("listJobs", "getJob", "pauseJob", "resumeJob", "cancelJob"),
+    "dropDownsamplingRule",
     "renewTransaction",
     "rollbackTransaction",
     *("getImport", "deleteImport", "sendImportPart", "previewImport", "cancelImport", "listImportRejects"),

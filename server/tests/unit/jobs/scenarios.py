@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import ClassVar
 
 from server.tests.unit.backup.transfer import EVERYTHING, back_up
+from server.tests.unit.downsampling_rules import DAY_MS, append, declare, run_services, stored
 from server.tests.unit.gateway import test_global_indexes, test_unique
 from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.sorted_runs import INDEX_LOADS
@@ -24,6 +25,7 @@ from themis_server.backup.restore import Restorer
 from themis_server.config import Backup
 from themis_server.conversion.resumer import ConversionResumer
 from themis_server.errors import ErrorCode
+from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata import indexes
@@ -72,8 +74,8 @@ class Scenario:
 
     async def check(self, world, *, is_done):
         assert await world.db.rows("users") == USERS
-        stored = {int.from_bytes(key[3:7]) for key, _ in world.state.scan(b"E", b"F")}
-        assert stored <= set(stored_ids(world.catalog.by_prefix.values())), "it has left rows behind"
+        found = {int.from_bytes(key[3:7]) for key, _ in world.state.scan(b"E", b"F")}
+        assert found <= set(stored_ids(world.catalog.by_prefix.values())), "it has left rows behind"
 
 
 class LocalIndex(Scenario):
@@ -270,6 +272,27 @@ class Restore(Scenario):
         await super().check(world, is_done=is_done)
 
 
+class Downsampling(Scenario):
+    """`users` is the target. Each point is a step."""
+
+    kind, times = "downsampling", range(0, 40 * DAY_MS, 10 * DAY_MS)
+
+    def wire(self, world):
+        world.jobs.register(DownsamplingResumer(run_services(world)))
+        return []
+
+    async def begin(self, world):
+        await append(world, "cpu", {"host": "a"}, [time + 1 for time in self.times], n=[1, 2, 3, 4])
+        await declare(world, "cpu", "users")
+
+    async def check(self, world, *, is_done):
+        expected, found = (
+            {("a", time, "n_sum"): n + 1 for n, time in enumerate(self.times)},
+            await stored(world, "users"),
+        )
+        assert found == expected if is_done else found.items() < expected.items()
+
+
 SCENARIOS = [
     LocalIndex,
     UniqueIndex,
@@ -281,4 +304,5 @@ SCENARIOS = [
     Conversion,
     Rebalance,
     Restore,
+    Downsampling,
 ]

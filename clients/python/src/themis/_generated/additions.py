@@ -196,5 +196,5 @@ ADDITIONS: Final = {
         "vectorSearch/array_matching",
         "writeDocuments/array_matching",
     ],
-    "0.7": ["search"],
+    "0.7": ["createDownsamplingRule", "dropDownsamplingRule", "listDownsamplingRules", "search"],
 }

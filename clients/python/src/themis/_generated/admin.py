@@ -77,6 +77,12 @@ class Admin:
         """Drop a graph."""
         self.downsample_points = client.downsample_points
         """Downsample points into another collection."""
+        self.list_downsampling_rules = client.list_downsampling_rules
+        """List the downsampling rules of a namespace."""
+        self.create_downsampling_rule = client.create_downsampling_rule
+        """Keep a collection up to date with aggregates of another."""
+        self.drop_downsampling_rule = client.drop_downsampling_rule
+        """Drop a downsampling rule."""
         self.running_queries = client.running_queries
         """List the running queries."""
         self.stop_query = client.stop_query
@@ -267,6 +273,12 @@ class AsyncAdmin:
         """Drop a graph."""
         self.downsample_points = client.downsample_points
         """Downsample points into another collection."""
+        self.list_downsampling_rules = client.list_downsampling_rules
+        """List the downsampling rules of a namespace."""
+        self.create_downsampling_rule = client.create_downsampling_rule
+        """Keep a collection up to date with aggregates of another."""
+        self.drop_downsampling_rule = client.drop_downsampling_rule
+        """Drop a downsampling rule."""
         self.running_queries = client.running_queries
         """List the running queries."""
         self.stop_query = client.stop_query

@@ -123,6 +123,12 @@ class ErrorCode(StrEnum):
     GRAPH_NOT_FOUND = "graph_not_found"
     """404: Graph not found"""
 
+    DOWNSAMPLING_RULE_NOT_FOUND = "downsampling_rule_not_found"
+    """404: Downsampling rule not found"""
+
+    DOWNSAMPLING_RULE_EXISTS = "downsampling_rule_exists"
+    """409: Downsampling rule exists"""
+
     SAVED_QUERY_NOT_FOUND = "saved_query_not_found"
     """404: Saved query not found"""
 
@@ -701,6 +707,24 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="There is no graph of this name in the namespace.",
         cause="It was never created or has been dropped, or its name is misspelt.",
         remedy="Create it, or check the name with listGraphs.",
+        retryable="no",
+    ),
+    ErrorCode.DOWNSAMPLING_RULE_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.DOWNSAMPLING_RULE_NOT_FOUND,
+        status=404,
+        title="Downsampling rule not found",
+        meaning="No downsampling rule writes to this collection.",
+        cause="The rule or its target has been dropped, or the name is that of the source.",
+        remedy="Name the target of the rule, as listDownsamplingRules shows it.",
+        retryable="no",
+    ),
+    ErrorCode.DOWNSAMPLING_RULE_EXISTS: ErrorInfo(
+        code=ErrorCode.DOWNSAMPLING_RULE_EXISTS,
+        status=409,
+        title="Downsampling rule exists",
+        meaning="A different downsampling rule already writes to this collection.",
+        cause="Two rules would overwrite each other's windows.",
+        remedy="Choose another target, or drop that rule first.",
         retryable="no",
     ),
     ErrorCode.SAVED_QUERY_NOT_FOUND: ErrorInfo(

@@ -9,6 +9,7 @@ from themis._generated.models import (
     ArrayMatching,
     Collection,
     CollectionSchema,
+    DownsamplingRule,
     EdgeDirection,
     FieldSample,
     FileImport,
@@ -718,6 +719,55 @@ class HandleOperations(HandleMethods):
             zone=zone,
             collection=self.name,
             namespace=self.namespace,
+            timeout=timeout,
+        )
+
+    def create_downsampling_rule(
+        self,
+        into: str,
+        every: str,
+        aggregates: list[str] | Array,
+        *,
+        by: list[str] | Array | None = None,
+        zone: str | None = None,
+        interval_s: int | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> DownsamplingRule:
+        """Keep a collection up to date with aggregates of another.
+
+        A job downsamples the existing points at once. Every `interval_s` it then recomputes the windows that have
+        gained points, however late. A window that starts before the retention of `collection` does not overwrite a
+        value in `into`.
+
+        `into` is created if it is missing, and can have one rule. Repeating the request changes only `interval_s`.
+
+        Args:
+            into: The target collection, a different one in the same namespace.
+            every: The window length: `5m`, `1h`, `1d`.
+            aggregates: The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`,
+                `last`, `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
+            by: The tags to group series by. Default: no grouping.
+            zone: The time zone that windows align to. Default: UTC.
+            interval_s: The seconds between runs. Default: the window length, but at least a minute and at most an hour.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: A different downsampling rule already writes to this collection.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
+        """
+        return self._client.create_downsampling_rule(
+            into=into,
+            every=every,
+            aggregates=aggregates,
+            by=by,
+            zone=zone,
+            interval_s=interval_s,
+            collection=self.name,
+            namespace=self.namespace,
+            idempotency_key=idempotency_key,
             timeout=timeout,
         )
 

@@ -41,6 +41,9 @@ from themis._generated.models import (
     DetachedQueryOptions,
     DetachedQueryRequest,
     DetachedQueryRows,
+    DownsamplingRule,
+    DownsamplingRuleList,
+    DownsamplingRuleToCreate,
     Dropped,
     EdgeDefinition,
     EdgeDirection,
@@ -1656,6 +1659,116 @@ class OperationMethods(Methods):
             )
         )
         return answer.points
+
+    def list_downsampling_rules(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> list[DownsamplingRule]:
+        """List the downsampling rules of a namespace.
+
+        In the order of their targets, each with its last run, its lag and its last error.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return self._run(
+            fetch_all_pages(
+                self._core,
+                "listDownsamplingRules",
+                DownsamplingRuleList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+            )
+        )
+
+    def create_downsampling_rule(
+        self,
+        collection: str,
+        into: str,
+        every: str,
+        aggregates: list[str] | Array,
+        *,
+        by: list[str] | Array | None = None,
+        zone: str | None = None,
+        interval_s: int | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> DownsamplingRule:
+        """Keep a collection up to date with aggregates of another.
+
+        A job downsamples the existing points at once. Every `interval_s` it then recomputes the windows that have
+        gained points, however late. A window that starts before the retention of `collection` does not overwrite a
+        value in `into`.
+
+        `into` is created if it is missing, and can have one rule. Repeating the request changes only `interval_s`.
+
+        Args:
+            collection: A collection of model timeseries.
+            into: The target collection, a different one in the same namespace.
+            every: The window length: `5m`, `1h`, `1d`.
+            aggregates: The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`,
+                `last`, `stddev`, or a percentile like `p99`. `usage` becomes `usage_avg`.
+            by: The tags to group series by. Default: no grouping.
+            zone: The time zone that windows align to. Default: UTC.
+            interval_s: The seconds between runs. Default: the window length, but at least a minute and at most an hour.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: A different downsampling rule already writes to this collection.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
+        """
+        return self._run(
+            call_operation(
+                self._core,
+                "createDownsamplingRule",
+                DownsamplingRule,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=DownsamplingRuleToCreate(
+                    collection=check_name(collection, "collection"),
+                    into=check_name(into, "into"),
+                    every=every,
+                    aggregates=as_builtin(aggregates),
+                    by=None if by is None else as_builtin(by),
+                    zone=zone,
+                    interval_s=interval_s,
+                ),
+                key=idempotency_key,
+            )
+        )
+
+    def drop_downsampling_rule(
+        self,
+        name: str,
+        *,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> str:
+        """Drop a downsampling rule.
+
+        Both collections keep their points.
+
+        Args:
+            name: The collection that the rule writes to.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: No downsampling rule writes to this collection.
+        """
+        answer = self._run(
+            call_operation(
+                self._core,
+                "dropDownsamplingRule",
+                Dropped,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "into": check_name(name, "name")},
+                key=idempotency_key,
+            )
+        )
+        return answer.dropped
 
     def query_points(
         self,

@@ -78,6 +78,9 @@ __all__ = [
     "DocumentReadOp",
     "DocumentWrite",
     "DocumentWriteOp",
+    "DownsamplingRule",
+    "DownsamplingRuleList",
+    "DownsamplingRuleToCreate",
     "Dropped",
     "Duplicate",
     "EdgeDefinition",
@@ -2588,6 +2591,87 @@ class PointsQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """The collection's namespace. Default: `default`."""
 
 
+class DownsamplingRuleToCreate(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True
+):
+    """The source, the windows, the target and the schedule."""
+
+    collection: str
+    """A collection of model timeseries."""
+
+    into: str
+    """The target collection, a different one in the same namespace."""
+
+    every: str
+    """The window length: `5m`, `1h`, `1d`."""
+
+    aggregates: list[str]
+    """The aggregates to store per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`, `stddev`,
+    or a percentile like `p99`. `usage` becomes `usage_avg`.
+    """
+
+    by: list[str] | None = None
+    """The tags to group series by. Default: no grouping."""
+
+    zone: str | None = None
+    """The time zone that windows align to. Default: UTC."""
+
+    interval_s: int | None = None
+    """The seconds between runs. Default: the window length, but at least a minute and at most an hour."""
+
+
+class DownsamplingRule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A downsampling rule and its state."""
+
+    collection: str
+    """Its source."""
+
+    into: str
+    """Its target, which identifies it."""
+
+    every: str
+    """The window length."""
+
+    aggregates: list[str]
+    """The aggregates that it stores."""
+
+    by: list[str] | None = None
+    """The tags that it groups series by; missing if it does not group them."""
+
+    zone: str
+    """The time zone that windows align to."""
+
+    interval_s: int
+    """The seconds between runs."""
+
+    job_id: str
+    """The id of its running or last job."""
+
+    created_at: datetime.datetime
+    """When it was created."""
+
+    last_run_at: datetime.datetime | None = None
+    """When its last run began; missing before the first."""
+
+    lag_s: int | None = None
+    """The target reflects all points that were written at least this many seconds ago. Missing until a run has
+    finished.
+    """
+
+    last_error: str | None = None
+    """What went wrong in its last run; missing once a run has succeeded."""
+
+
+class DownsamplingRuleList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of downsampling rules."""
+
+    items: list[DownsamplingRule]
+    """The rules, in the order of their targets."""
+
+    cursor: str | None = None
+    """Where the next page begins; missing on the last."""
+
+
 class PointsDownsampling(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """The source, the windows and the target."""
 
@@ -3138,8 +3222,8 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its id. That of a detached query is the id of the query."""
 
     kind: str
-    """`backup`, `cascade`, `conversion`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`, `repair`,
-    `restore` or `validation`. Later releases may add kinds.
+    """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
+    `rebalance`, `repair`, `restore` or `validation`. Later releases may add kinds.
     """
 
     description: str | None = None

@@ -48,15 +48,8 @@ class Downsampler:
     async def run(self, context: RequestContext, request: SeriesRequest, into: str) -> int:
         """Return how many points were written; raises `ThemisServerError`."""
         context = msgspec.structs.replace(context, deadline_s=math.inf)  # reading may outlast the request timeout
-        if into == request.collection:
-            raise _invalid("into must name another collection than the source", "/into")
-        if grown := [name for name in request.aggregates if name in COUNTER_FUNCTIONS]:
-            detail = (
-                f"{grown[0]} depends on the previous window: downsample with last, and query {grown[0]} on the result"
-            )
-            raise _invalid(detail, "/aggregates")
+        every = window_size_of(request, into)
         try:
-            every = parse_window_size(request.every or "", request.zone)
             start = TIME_MIN if request.start == TIME_MIN else window_start(every, request.start)
             end = TIME_MAX if request.end == TIME_MAX else window_start(every, request.end)
             if start == end:
@@ -65,15 +58,26 @@ class Downsampler:
         except InvalidWindow as error:
             raise _invalid(str(error), "/every") from None
         written, expired = 0, None
-        async for found in self._windows(context, replace(request, start=start, end=end), every):
-            for portion in _portions(await self._writable(context, request, into, found, last_window)):
-                try:
-                    written += await self._writer.append(context, request.namespace, into, portion)
-                except BeyondRetention as error:  # the other portions are still written
-                    expired = error
+        async for portion in self.portions(context, replace(request, start=start, end=end), into, last_window):
+            try:
+                written += await self._writer.append(context, request.namespace, into, portion)
+            except BeyondRetention as error:  # the other portions are still written
+                expired = error
         if expired is not None:
             raise expired
         return written
+
+    async def portions(
+        self, context: RequestContext, request: SeriesRequest, into: str, last_window: int = TIME_MAX
+    ) -> AsyncIterator[list[Series]]:
+        """Yield what to append for a request of whole windows.
+
+        Raises:
+            ThemisServerError: also if retention keeps the window that starts at `last_window` from being updated.
+        """
+        async for found in self._windows(context, request, window_size_of(request, into)):
+            for portion in _portions(await self._writable(context, request, into, found, last_window)):
+                yield portion
 
     async def _windows(
         self, context: RequestContext, request: SeriesRequest, every: Step
@@ -125,6 +129,19 @@ class Downsampler:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND:
                 raise
             return []
+
+
+def window_size_of(request: SeriesRequest, into: str) -> Step:
+    """Return the size of a request's windows; raises invalid_body if its result cannot be stored."""
+    if into == request.collection:
+        raise _invalid("into must name another collection than the source", "/into")
+    if grown := [name for name in request.aggregates if name in COUNTER_FUNCTIONS]:
+        detail = f"{grown[0]} depends on the previous window: downsample with last, and query {grown[0]} on the result"
+        raise _invalid(detail, "/aggregates")
+    try:
+        return parse_window_size(request.every or "", request.zone)
+    except InvalidWindow as error:
+        raise _invalid(str(error), "/every") from None
 
 
 def _middle(every: Step, times: tuple[int, int] | None) -> int | None:

@@ -51,6 +51,8 @@ class SeriesRequest:
     zone: str = "UTC"
     memory_bytes_max: int | None = None
     """None: the node's default."""
+    requires_numbers: bool = True
+    """Whether it is an error if the aggregates need numbers and no field has any; else the result is empty."""
 
 
 class SeriesExecutor:
@@ -189,6 +191,8 @@ def _results(aggregation: WindowAggregation, request: SeriesRequest) -> list[Ser
         for title, aggregate in every_pair.items()
         if aggregate.field in numbers or not aggregates.needs_numbers(aggregate.function) or request.fields
     }
+    if not wanted and not request.requires_numbers:
+        return []
     return aggregation.results(wanted or every_pair, list(series))
 
 

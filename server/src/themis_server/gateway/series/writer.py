@@ -147,7 +147,7 @@ class PointWriter:
             msgspec.DecodeError: the tags are invalid, and nothing was written.
         """
         prefix = UrnPrefix(MODEL, namespace, collection).text
-        context = msgspec.structs.replace(context, bindings=batch_bindings())
+        context = msgspec.structs.replace(context, bindings=context.bindings or batch_bindings())
         handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
         days = handle.collection.record.options.points_retention_days
         earliest = retained_from(days, self._clock.unix_ms())

@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.RequestBuilder;
+import dev.themisdb.client.generated.DownsamplingRule;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PointsAppended;
@@ -99,6 +100,94 @@ abstract class HandleSeriesCalls extends HandleFileCalls {
     request.member("zone", arguments.zone(), null);
     request.namespace();
     return run(() -> request.send(core(), PointsAppended.class, PointsAppended::points));
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String into, String every, List<String> aggregates) {
+    return createDownsamplingRule(into, every, aggregates, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param options the call options
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String into, String every, List<String> aggregates, CallOptions options) {
+    return createDownsamplingRule(
+        into, every, aggregates, CreateDownsamplingRuleOptions.DEFAULT, options);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param arguments the optional arguments
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String into, String every, List<String> aggregates, CreateDownsamplingRuleOptions arguments) {
+    return createDownsamplingRule(into, every, aggregates, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * <p>A job downsamples the existing points at once. Every {@code interval_s} it then recomputes
+   * the windows that have gained points, however late. A window that starts before the retention of
+   * {@code collection} does not overwrite a value in {@code into}.
+   *
+   * <p>{@code into} is created if it is missing, and can have one rule. Repeating the request
+   * changes only {@code interval_s}.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#DOWNSAMPLING_RULE_EXISTS}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an
+   * error common to all calls.
+   *
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String into,
+      String every,
+      List<String> aggregates,
+      CreateDownsamplingRuleOptions arguments,
+      CallOptions options) {
+    var request = new RequestBuilder(Operation.CREATE_DOWNSAMPLING_RULE, options.within(namespace()));
+    request.member("collection", name(), RequestBuilder.NAME);
+    request.member("into", into, RequestBuilder.NAME);
+    request.member("every", every, null);
+    request.member("aggregates", aggregates, null);
+    request.member("by", arguments.by(), null);
+    request.member("zone", arguments.zone(), null);
+    request.member("interval_s", RequestBuilder.seconds(arguments.interval()), null);
+    return run(() -> request.send(core(), DownsamplingRule.class));
   }
 
   /**

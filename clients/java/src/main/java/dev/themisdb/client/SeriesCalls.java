@@ -3,6 +3,9 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.RequestBuilder;
+import dev.themisdb.client.generated.DownsamplingRule;
+import dev.themisdb.client.generated.DownsamplingRuleList;
+import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PointsAppended;
@@ -110,6 +113,162 @@ abstract class SeriesCalls extends JobCalls {
     request.member("zone", arguments.zone(), null);
     request.namespace();
     return run(() -> request.send(core(), PointsAppended.class, PointsAppended::points));
+  }
+
+  /**
+   * Lists the downsampling rules of a namespace.
+   *
+   * @return the rules, in the order of their targets
+   */
+  public List<DownsamplingRule> listDownsamplingRules() {
+    return listDownsamplingRules(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the downsampling rules of a namespace.
+   *
+   * <p>In the order of their targets, each with its last run, its lag and its last error.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
+   *
+   * @param options the call options
+   * @return the rules, in the order of their targets
+   */
+  public List<DownsamplingRule> listDownsamplingRules(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_DOWNSAMPLING_RULES, options);
+    return run(
+        () ->
+            request.pages(
+                core(),
+                DownsamplingRuleList.class,
+                DownsamplingRuleList::items,
+                DownsamplingRuleList::cursor));
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection, String into, String every, List<String> aggregates) {
+    return createDownsamplingRule(collection, into, every, aggregates, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param options the call options
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection, String into, String every, List<String> aggregates, CallOptions options) {
+    return createDownsamplingRule(
+        collection, into, every, aggregates, CreateDownsamplingRuleOptions.DEFAULT, options);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param arguments the optional arguments
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection,
+      String into,
+      String every,
+      List<String> aggregates,
+      CreateDownsamplingRuleOptions arguments) {
+    return createDownsamplingRule(
+        collection, into, every, aggregates, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * <p>A job downsamples the existing points at once. Every {@code interval_s} it then recomputes
+   * the windows that have gained points, however late. A window that starts before the retention of
+   * {@code collection} does not overwrite a value in {@code into}.
+   *
+   * <p>{@code into} is created if it is missing, and can have one rule. Repeating the request
+   * changes only {@code interval_s}.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#DOWNSAMPLING_RULE_EXISTS}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an
+   * error common to all calls.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection,
+      String into,
+      String every,
+      List<String> aggregates,
+      CreateDownsamplingRuleOptions arguments,
+      CallOptions options) {
+    var request = new RequestBuilder(Operation.CREATE_DOWNSAMPLING_RULE, options);
+    request.member("collection", collection, RequestBuilder.NAME);
+    request.member("into", into, RequestBuilder.NAME);
+    request.member("every", every, null);
+    request.member("aggregates", aggregates, null);
+    request.member("by", arguments.by(), null);
+    request.member("zone", arguments.zone(), null);
+    request.member("interval_s", RequestBuilder.seconds(arguments.interval()), null);
+    return run(() -> request.send(core(), DownsamplingRule.class));
+  }
+
+  /**
+   * Drops a downsampling rule.
+   *
+   * @param into the collection that the rule writes to
+   * @return the name
+   */
+  public String dropDownsamplingRule(String into) {
+    return dropDownsamplingRule(into, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Drops a downsampling rule.
+   *
+   * <p>Both collections keep their points.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link
+   * ErrorCode#DOWNSAMPLING_RULE_NOT_FOUND}, or an error common to all calls.
+   *
+   * @param into the collection that the rule writes to
+   * @param options the call options
+   * @return the name
+   */
+  public String dropDownsamplingRule(String into, CallOptions options) {
+    var request = new RequestBuilder(Operation.DROP_DOWNSAMPLING_RULE, options);
+    request.path("into", into, RequestBuilder.NAME);
+    return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
   }
 
   /**

@@ -290,6 +290,22 @@ public enum ErrorCode {
   GRAPH_NOT_FOUND("graph_not_found", 404, "Graph not found", Retryable.NO, false),
 
   /**
+   * 404: No downsampling rule writes to this collection.
+   *
+   * <p>What to do: Name the target of the rule, as listDownsamplingRules shows it.
+   */
+  DOWNSAMPLING_RULE_NOT_FOUND(
+      "downsampling_rule_not_found", 404, "Downsampling rule not found", Retryable.NO, false),
+
+  /**
+   * 409: A different downsampling rule already writes to this collection.
+   *
+   * <p>What to do: Choose another target, or drop that rule first.
+   */
+  DOWNSAMPLING_RULE_EXISTS(
+      "downsampling_rule_exists", 409, "Downsampling rule exists", Retryable.NO, false),
+
+  /**
    * 404: There is no saved query of this name in the namespace.
    *
    * <p>What to do: Save it, or check the name with listSavedQueries.

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * A piece of long-running work.
  *
  * @param jobId its id. That of a detached query is the id of the query
- * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code import}, {@code
- *     index_build}, {@code key_rotation}, {@code query}, {@code rebalance}, {@code repair}, {@code
- *     restore} or {@code validation}. Later releases may add kinds
+ * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
+ *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance}, {@code
+ *     repair}, {@code restore} or {@code validation}. Later releases may add kinds
  * @param description what it works on; null if absent
  * @param namespace its tenant; missing for work on the cluster; null if absent
  * @param collection its collection, if it has one; null if absent
@@ -74,9 +74,9 @@ public record Job(
    * Validates required fields and copies lists.
    *
    * @param jobId its id. That of a detached query is the id of the query
-   * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code import}, {@code
-   *     index_build}, {@code key_rotation}, {@code query}, {@code rebalance}, {@code repair},
-   *     {@code restore} or {@code validation}. Later releases may add kinds
+   * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
+   *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance},
+   *     {@code repair}, {@code restore} or {@code validation}. Later releases may add kinds
    * @param description what it works on; null if absent
    * @param namespace its tenant; missing for work on the cluster; null if absent
    * @param collection its collection, if it has one; null if absent

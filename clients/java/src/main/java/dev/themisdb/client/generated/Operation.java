@@ -1003,6 +1003,48 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** List the downsampling rules of a namespace. */
+  LIST_DOWNSAMPLING_RULES(
+      "listDownsamplingRules",
+      "GET",
+      "/namespaces/{namespace}/downsampling",
+      List.of("namespace"),
+      List.of("limit", "cursor"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Keep a collection up to date with aggregates of another. */
+  CREATE_DOWNSAMPLING_RULE(
+      "createDownsamplingRule",
+      "POST",
+      "/namespaces/{namespace}/downsampling",
+      List.of("namespace"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
+  /** Drop a downsampling rule. */
+  DROP_DOWNSAMPLING_RULE(
+      "dropDownsamplingRule",
+      "DELETE",
+      "/namespaces/{namespace}/downsampling/{into}",
+      List.of("namespace", "into"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      false),
+
   /** Read raw or aggregated time-series points. */
   QUERY_POINTS(
       "queryPoints",

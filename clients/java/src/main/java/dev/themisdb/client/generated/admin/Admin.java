@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AdminHistoryOptions;
 import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CreateDownsamplingRuleOptions;
 import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateGraphOptions;
 import dev.themisdb.client.CreateImportOptions;
@@ -50,6 +51,7 @@ import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.DetachedQuery;
 import dev.themisdb.client.generated.DetachedQueryList;
+import dev.themisdb.client.generated.DownsamplingRule;
 import dev.themisdb.client.generated.EdgeDefinition;
 import dev.themisdb.client.generated.FieldSample;
 import dev.themisdb.client.generated.FileExport;
@@ -559,6 +561,62 @@ public final class Admin {
       List<String> aggregates,
       DownsamplePointsOptions arguments) {
     return client.downsamplePoints(collection, into, every, aggregates, arguments);
+  }
+
+  /**
+   * Lists the downsampling rules of a namespace.
+   *
+   * @return the rules, in the order of their targets
+   */
+  public List<DownsamplingRule> listDownsamplingRules() {
+    return client.listDownsamplingRules();
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection, String into, String every, List<String> aggregates) {
+    return client.createDownsamplingRule(collection, into, every, aggregates);
+  }
+
+  /**
+   * Keeps a collection up to date with aggregates of another.
+   *
+   * @param collection a collection of model timeseries
+   * @param into the target collection, a different one in the same namespace
+   * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}
+   * @param aggregates the aggregates to store per field and window: {@code avg}, {@code min},
+   *     {@code max}, {@code sum}, {@code count}, {@code first}, {@code last}, {@code stddev}, or a
+   *     percentile like {@code p99}. {@code usage} becomes {@code usage_avg}
+   * @param arguments the optional arguments
+   * @return a downsampling rule and its state
+   */
+  public DownsamplingRule createDownsamplingRule(
+      String collection,
+      String into,
+      String every,
+      List<String> aggregates,
+      CreateDownsamplingRuleOptions arguments) {
+    return client.createDownsamplingRule(collection, into, every, aggregates, arguments);
+  }
+
+  /**
+   * Drops a downsampling rule.
+   *
+   * @param into the collection that the rule writes to
+   * @return the name
+   */
+  public String dropDownsamplingRule(String into) {
+    return client.dropDownsamplingRule(into);
   }
 
   /**

@@ -1,0 +1,71 @@
+"""Finds the times at which a collection has gained points, from the versions of its stored rows."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from themis_server.errors import collection_not_found
+from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.shards import Shards
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.read_guard import STRONG
+from themis_server.shard.wire import PointsPart
+from themis_server.timeseries.blocks import block_span
+from themis_server.timeseries.ranges import Ranges, covering
+from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, bucket_of, row_span
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+
+PAGE_BYTES: Final = 512 << 10
+
+
+class ShardPosition(NamedTuple):
+    """How far the points of a shard have been seen. Stored."""
+
+    version: int
+    ranges_since: int
+
+
+async def changed_times(
+    shards: Shards, collection: Collection, seen: Mapping[str, ShardPosition], pause: Callable[[], Awaitable[None]]
+) -> tuple[Ranges, dict[str, ShardPosition]]:
+    """Return ranges that cover all points written after `seen`, and the new positions. It calls `pause` between pages.
+
+    Raises:
+        ThemisServerError: a shard cannot be read, or series have moved meanwhile.
+    """
+    places = shards.routing.placements(shards.routing.shard_map_for(STRONG), [collection.id])
+    changed: Ranges = ()
+    positions: dict[str, ShardPosition] = {}
+    for place, since in zip(places, _versions_seen(places, seen), strict=True):
+        first, last = bucket_of(TIME_MIN), bucket_of(TIME_MAX)
+        part = PointsPart(place.group, 0, collection.id, b"", first, last, b"", PAGE_BYTES, since)
+        while True:
+            ((page, _),) = await shards.points([(place, part)], STRONG)
+            if page.dropped:
+                raise collection_not_found(collection.namespace, collection.name)
+            # That of the first page: a later write may be to a day that the scan has passed.
+            positions.setdefault(place.shard_id, ShardPosition(page.version, place.ranges_since))
+            if any(row for _, row in page.rows):
+                changed = await asyncio.to_thread(_with_rows, changed, page.rows)
+            if not page.more:
+                break
+            part = replace(part, after=page.rows[-1][0])
+            await pause()
+    return changed, positions
+
+
+def _versions_seen(places: Sequence[Placement], seen: Mapping[str, ShardPosition]) -> list[int]:
+    """Points keep their versions in a move, and any shard whose ranges have changed can be their origin."""
+    current = {place.shard_id: place.ranges_since for place in places}
+    unmoved = {shard: one.version for shard, one in seen.items() if one.ranges_since == current.get(shard)}
+    lowest = min([one.version for shard, one in seen.items() if shard not in unmoved], default=0)
+    return [unmoved.get(place.shard_id, lowest) for place in places]
+
+
+def _with_rows(changed: Ranges, rows: Sequence[tuple[bytes, bytes]]) -> Ranges:
+    spans = {row_span(row) if key[4 : 4 + UUID_BYTES] == MULTI_SERIES else block_span(row) for key, row in rows if row}
+    return covering([*changed, *[(first, last + 1) for first, last in spans]])
