@@ -148,6 +148,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("patterns in its filter, together", "query.filters.parser:PATTERN_LENGTH_MAX", "characters"),
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
         Limit("text attributes of a hybrid search", "VectorSearch/text_attributes/maxItems"),
+        Limit("text of `MATCH_TEXT`", "query.execution.search_box:WORDS_MAX", "words"),
+        Limit("its synonyms, and its stop words", "query.execution.search_box:LISTED_MAX"),
     ),
     "Access control": (
         Limit("users", "admin.users:USERS_MAX"),
