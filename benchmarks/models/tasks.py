@@ -189,9 +189,9 @@ def measure(bench: Bench, on: Node, task: Task) -> Outcome:
         for params in task.inputs:  # builds the derived files
             ask(params)
         process.wait_until_quiet(on.pid, timeout_s=QUIET_S)
-        effort = replace(bench.effort, rounds=3, round_s=bench.effort.round_s * _ROUND_SHARE, warm_up_s=0)
-        times = rounds.alternate(effort, [_contender(side, task.inputs) for side in sides])
         answers = [[side.ask(params) for params in task.inputs] for side in sides]
+        effort = replace(bench.effort, rounds=3, round_s=bench.effort.round_s * _ROUND_SHARE)
+        times = rounds.alternate(effort, [_contender(side, task.inputs) for side in sides])
     except ThemisError as error:
         return Outcome(task, error=str(error).splitlines()[0])
     grades = [statistics.mean(map(task.grade, task.inputs, some)) for some in answers]
@@ -234,7 +234,9 @@ def figures(outcomes: Sequence[Outcome], data: str) -> list[Figure]:
 
 
 def _contender(side: PeerCall, inputs: Sequence[Params]) -> Callable[[float, int], float]:
-    def cost_ms(duration_s: float, _number: int) -> float:
+    def cost_ms(duration_s: float, round_number: int) -> float:
+        if not round_number:  # checking the answers was the warm-up
+            return 0
         clock = process.CpuClock([side.pid]).elapsed_s if side.pid else time.process_time
         before_s, end_s, calls = clock(), time.monotonic() + duration_s, 0
         while not calls or time.monotonic() < end_s:
