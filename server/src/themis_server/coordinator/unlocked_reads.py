@@ -44,6 +44,7 @@ def series_request(
         by=wanted.by,
         zone=wanted.zone,
         memory_bytes_max=memory_bytes_max,
+        may_end_early=wanted.may_end_early,
     )
 
 

@@ -357,6 +357,8 @@ class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
     zone: str = "UTC"
     unit: Unit = "ms"
     """The unit of the times in the result."""
+    may_end_early: bool = False
+    """Whether only its first pages may be taken."""
 
 
 class SeriesPoints(msgspec.Struct, frozen=True):

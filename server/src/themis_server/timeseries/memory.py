@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+import numpy as np
 from numpy.typing import NDArray
 
 from themis_server.timeseries.points import Points
 
 _ARRAY_BYTES: Final = 160
 _OBJECT_BYTES: Final = 56
+_DIGITS: Final = np.array([10**exponent for exponent in range(10, 19)])
+"""The times from which their seconds have one more digit."""
 
 
 class MemoryExceeded(Exception):
@@ -22,6 +25,17 @@ def array_bytes(values: NDArray[Any]) -> int:
     if not values.dtype.hasobject:
         return size
     return size + _OBJECT_BYTES * len(values) + sum([len(one) for one in values.tolist() if one.__class__ is str])
+
+
+def json_bytes_min(points: Points) -> int:
+    """Return a lower bound of the size of points in a response."""
+    count = len(points.times)
+    size = count * len("0,") + sum([count - below for below in points.times.searchsorted(_DIGITS).tolist()])
+    for column in points.fields.values():
+        size += count * (len("0.0,") if column.values.dtype.kind == "f" else len("0,"))
+        if column.values.dtype.hasobject:
+            size += sum([len(one) for one in column.values.tolist() if one.__class__ is str])
+    return size
 
 
 def points_bytes(points: Points) -> int:

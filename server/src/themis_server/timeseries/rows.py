@@ -274,6 +274,11 @@ def row_fields(row: bytes) -> frozenset[str]:
     return frozenset([column.name for chunk in _chunks(row) for column in chunk.columns])
 
 
+def row_point_count(row: bytes) -> int:
+    """Return the number of points of all series in a row."""
+    return sum([len(chunk.times) for chunk in _chunks(row)]) // 8
+
+
 def row_span(row: bytes) -> tuple[int, int]:
     """Return the first and the last time of any series in a row."""
     times = np.frombuffer(b"".join([chunk.times for chunk in _chunks(row)]), "<i8")

@@ -8,7 +8,7 @@ import pytest
 
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.series_node import DAY_MS, SeriesNode
-from themis_server.gateway.series import cursor
+from themis_server.gateway.series import cursor, field_names, source
 from themis_server.query.errors import QueryError
 from themis_server.timeseries import reading
 from themis_server.worker.messages import ReadPoints, Request
@@ -58,8 +58,48 @@ async def test_whole_rows_have_the_names_of_later_pages(node: SeriesNode) -> Non
 
     assert (await run(node, "FOR p IN POINTS(cpu) RETURN p"))[0] == expected
     assert (await run(node, "RETURN (FOR p IN POINTS(cpu) SORT p.host_1, p.time LIMIT 99 RETURN p)"))[0] == [expected]
+    assert (await run(node, "FOR p IN POINTS(cpu) RETURN p.host_1"))[0] == [row["host_1"] for row in expected]
+    for limit in (1, 41):
+        assert (await run(node, f"FOR p IN POINTS(cpu) LIMIT {limit} RETURN p"))[0] == expected[:limit]
+
+
+@pytest.mark.parametrize("is_packed", [False, True])
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        "",
+        f", 0, {TIMES[-1]}",
+        ", null, null, {host: ['a', 'b']}",
+        ", null, null, null, {fields: ['n', 'late']}",
+        ", null, null, null, {fields: ['n', 'host']}",
+        ", null, null, null, {every: '1h', aggregates: ['sum']}",
+    ],
+)
+async def test_the_first_row_has_the_shape_that_it_has_in_the_array(
+    node: SeriesNode, arguments: str, is_packed: bool
+) -> None:
+    await node.write("cpu", {"host": "a"}, [TIMES[-1] + DAY_MS], late=["x"])
+    await node.write("cpu", {"host": "c", "z_sum": ""}, [TIMES[-1] + DAY_MS], host=[1], host_1=[2], time=[3], z=[4])
+    if is_packed:
+        await node.pack()
+    (expected,) = (await run(node, f"RETURN POINTS(cpu{arguments})"))[0]
+
+    rows, requests = await run(node, f"FOR p IN POINTS(cpu{arguments}) LIMIT 1 RETURN p")
+
+    assert (rows, len(requests)) == (expected[:1], 1)
+    assert (await run(node, f"FOR p IN POINTS(cpu{arguments}) RETURN p"))[0] == expected
+
+
+async def test_a_limit_looks_ahead_only_as_far_as_an_array_could_reach(
+    node: SeriesNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(field_names, "_ROW_BYTES_MIN", 1 << 60)
+    monkeypatch.setattr(source, "FIRST_PAGE_BYTES", 1)
+    await node.write("cpu", {"host": "c"}, TIMES[-1:], host=[1])
+
+    assert len((await run(node, "FOR p IN POINTS(cpu) RETURN p.host_1"))[0]) == 60
     with pytest.raises(QueryError, match="later points rename the tag 'host'"):
-        await run(node, "FOR p IN POINTS(cpu) RETURN p.host_1")
+        await run(node, "FOR p IN POINTS(cpu) LIMIT 60 RETURN p.host_1")
 
 
 @pytest.mark.parametrize(

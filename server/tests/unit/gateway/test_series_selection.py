@@ -105,14 +105,17 @@ async def test_postings_outlast_appends_and_follow_changes_of_series(
     assert await node.hosts() == ([tags["host"] for tags in SERIES], 0)
     assert await node.hosts(host=[]) == await node.hosts(other=["h04"]) == ([], 0)
 
-    for change, expected in (
-        (lambda: node.write("cpu", {"dc": "new", "host": "x"}, [1], n=[1]), ["x"]),
-        (lambda: node.change(WriteOp.PATCH, SERIES[0], {"dc": "new", "racks": [1]}), ["h00", "x"]),
-        (lambda: node.change(WriteOp.DELETE, SERIES[0]), ["x"]),
+    for change, expected, count in (
+        (lambda: node.write("cpu", {"dc": "new", "host": "x"}, [1], n=[1]), ["x"], 31),
+        (lambda: node.change(WriteOp.PATCH, SERIES[0], {"dc": "new", "racks": [1]}), ["h00", "x"], 31),
+        (lambda: node.change(WriteOp.DELETE, SERIES[0]), ["x"], 30),
     ):
         await change()
         assert (await node.hosts(dc=["new"]))[0] == expected
         assert await node.hosts(dc=["new"]) == (expected, 0)
+        everything = await node.hosts()
+        assert await node.hosts() == everything
+        assert len(everything[0]) == count
 
 
 async def test_a_series_that_is_created_during_the_scan_is_found_next_time(

@@ -8,6 +8,7 @@ from random import Random
 from typing import Any
 
 import numpy as np
+import orjson
 import pytest
 
 from server.tests.unit.backup.test_moves import Node
@@ -15,7 +16,7 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds
 from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.series import cursor, source
+from themis_server.gateway.series import cursor, field_names, source
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.shard import points
@@ -158,6 +159,15 @@ async def test_groups_take_turns_at_percentiles_and_what_cannot_fit_is_refused(n
         assert "memory limit of 0.125 MiB" in error.detail
 
 
+async def test_raw_points_are_returned_if_their_response_fits_the_limit(node: SeriesNode) -> None:
+    await node.write("cpu", {}, list(range(1000)), **{f"n{number}": [1] * 1000 for number in range(10)})
+    await node.pack()
+    size = len(orjson.dumps(await node.find("cpu")))
+
+    assert len(await node.find("cpu", memory_bytes_max=size)) == 1
+    await refused(node.find("cpu", memory_bytes_max=size // 2), ErrorCode.QUERY_LIMIT)
+
+
 async def test_downsampling_divides_what_exceeds_the_memory_limit(node: SeriesNode) -> None:
     values = await fill(node, hosts=2, days=5, daily=1440)
     options = {"every": "2m", "aggregates": ("max",), "memory_bytes_max": 64 * KIB}
@@ -219,13 +229,14 @@ async def test_the_first_page_reads_a_few_days_of_one_series(
     await fill(node, hosts=3, days=40, daily=100)
     for module, name in ((source, "FIRST_PAGE_BYTES"), (reading, "CHUNK_BYTES"), (cursor, "PAGE_BYTES")):
         monkeypatch.setattr(module, name, KIB)
-    rows = record_rows(node)
+    monkeypatch.setattr(field_names, "_ROW_BYTES_MIN", 1 << 60)  # each of the two searches for names reads one page
+    rows, request = record_rows(node), SeriesRequest(namespace="app", collection="cpu", tags={}, may_end_early=True)
 
-    opened, _ = await node.asking().open(BACKGROUND, SeriesRequest(namespace="app", collection="cpu", tags={}))
+    opened, _ = await node.asking().open(BACKGROUND, request)
 
     assert [one.tags for one in await opened.next_page()] == [{"host": "h00"}]
     assert decoded == [0]
-    assert len(rows) < 10
+    assert len(rows) < 3 * 10
 
 
 async def test_a_shard_seeks_past_other_series(node: SeriesNode, monkeypatch: pytest.MonkeyPatch) -> None:

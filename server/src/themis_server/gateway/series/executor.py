@@ -15,6 +15,7 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.gateway.series.cursor import PointCursor, raw_portions
+from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.latest import fold_latest
 from themis_server.gateway.series.range_extension import surrounding
 from themis_server.gateway.series.reader import PointReader
@@ -23,6 +24,7 @@ from themis_server.timeseries import aggregates
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.grids import InvalidWindow, parse_window_size, parse_zone
 from themis_server.timeseries.lookback import range_extensions
+from themis_server.timeseries.memory import json_bytes_min
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.reading import Projection
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
@@ -51,6 +53,8 @@ class SeriesRequest:
     zone: str = "UTC"
     memory_bytes_max: int | None = None
     """None: the node's default."""
+    may_end_early: bool = False
+    """Whether the reader of a cursor may need only its first pages."""
     requires_numbers: bool = True
     """Whether it is an error if the aggregates need numbers and no field has any; else the result is empty."""
 
@@ -116,9 +120,13 @@ async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: Point
     async def windows() -> AsyncIterator[Sequence[Series]]:
         yield await _evaluate(request, query, source)
 
-    portions = windows() if query.functions else raw_portions(source, (request.start, request.end), request.fields)
-    cursor = PointCursor(portions, source.memory_bytes_max)
+    times, fields = (request.start, request.end), request.fields
+    names = FieldNames(source, times, fields, is_bounded=request.may_end_early)
+    portions = windows() if query.functions else raw_portions(source, times, fields, names)
+    cursor = PointCursor(portions, source.memory_bytes_max, may_end_early=request.may_end_early)
     await cursor.fill()  # until a page is taken, the read can start over
+    if cursor.has_several_pages:
+        cursor.announce(await names.ambiguous(cursor.read_ahead, is_all=bool(query.functions) or cursor.is_read))
     return cursor
 
 
@@ -127,7 +135,7 @@ async def _evaluate(request: SeriesRequest, query: WindowQuery, source: PointSou
     if not source.series:
         return []
     if not query.functions:
-        return (await source.collect(source.series, times, request.fields, source.memory_bytes_max))[0]
+        return (await source.collect(source.series, times, request.fields, source.memory_bytes_max, json_bytes_min))[0]
     aggregation = await _fold(source, query, times, request.fields)
     outside = [
         (await surrounding(source, extension, aggregation.fields, times), extension.is_before)

@@ -24,6 +24,8 @@ from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 T = TypeVar("T")
 
 _MIB: Final = 1 << 20
+_SAMPLE_COMPRESSION: Final = 4
+"""Raw points count with the least that they take in a response, and remote read compresses its samples."""
 
 
 class PointReader:
@@ -49,7 +51,7 @@ class PointReader:
 
         async def collect(source: PointSource) -> list[Series]:
             series = source.series if start < end else ()
-            return (await source.collect(series, (start, end), (), source.memory_bytes_max))[0]
+            return (await source.collect(series, (start, end), (), _SAMPLE_COMPRESSION * source.memory_bytes_max))[0]
 
         return await self.run(request, QualifiedName(namespace, collection), tags, collect)
 

@@ -40,9 +40,11 @@ _FETCHED_MAX: Final = 1000
 _ENTRIES_MAX: Final = 2000
 """An index with more matches in a shard is not used; this many take the event loop about a millisecond."""
 _LARGE_COLLECTIONS_MAX: Final = 4096
+_PARSED_GROWTH: Final = 3
 
 Tags: TypeAlias = Mapping[str, str | Sequence[str]]
 """The required value, or the allowed values, of each tag."""
+_Selection: TypeAlias = list[tuple[bytes, Mapping[str, Any]]]
 _Wanted: TypeAlias = Mapping[str, set[str]]
 _Documents: TypeAlias = Sequence[tuple[bytes, bytes]] | None
 """Pairs of uuid and JSON; None if the collection was dropped."""
@@ -51,6 +53,12 @@ _Documents: TypeAlias = Sequence[tuple[bytes, bytes]] | None
 class _Cached(NamedTuple):
     versions: Mapping[str, int]
     postings: TagPostings
+    everything: _Selection | None = None
+    """The selection without tags, once one was made."""
+
+    @property
+    def size_bytes(self) -> int:
+        return self.postings.size_bytes * (1 if self.everything is None else _PARSED_GROWTH)
 
 
 class SeriesSelector:
@@ -59,23 +67,28 @@ class SeriesSelector:
     def __init__(self, gateway: Gateway, shards: Shards) -> None:
         self._gateway = gateway
         self._shards = shards
-        self._cache = LruCache[int, _Cached](POSTINGS_BYTES_MAX, weigh=lambda cached: cached.postings.size_bytes)
+        self._cache = LruCache[int, _Cached](POSTINGS_BYTES_MAX, weigh=lambda cached: cached.size_bytes)
         self._is_large = LruCache[int, bool](_LARGE_COLLECTIONS_MAX)
         """Whether the last scan of a collection found it worth caching."""
 
     async def select(
         self, handle: CollectionHandle, tags: Tags, session: dict[str, int]
-    ) -> list[tuple[bytes, Mapping[str, Any]]]:
+    ) -> Sequence[tuple[bytes, Mapping[str, Any]]]:
         """Return the uuids and documents of the series that have some tags, ordered by tags.
 
         `session` is advanced to the versions that were read. Raises `ThemisServerError`.
         """
         wanted = {name: {value} if isinstance(value, str) else set(value) for name, value in tags.items()}
-        series: list[tuple[bytes, Mapping[str, Any]]] = []
-        pacer = Pacer()
+        series: _Selection = []
+        pacer, collection = Pacer(), handle.collection.id
+        whole: _Cached | None = None
         async for candidates in self._candidates(handle, wanted, session):
             if candidates is None:
                 return []
+            if (cached := self._cache.peek(collection)) is not None and candidates is cached.postings.candidates({}):
+                if cached.everything is not None:
+                    return cached.everything
+                whole = cached
             for uuid, text in candidates:
                 if pacer.is_due(text):
                     await asyncio.sleep(0)
@@ -86,7 +99,10 @@ class SeriesSelector:
                 raise ThemisServerError(
                     ErrorCode.QUERY_LIMIT, f"more than {SERIES_MAX:,} series have these tags", limit=SERIES_MAX
                 )
-        return _by_tags(series) if len(series) <= _FETCHED_MAX else await asyncio.to_thread(_by_tags, series)
+        series = _by_tags(series) if len(series) <= _FETCHED_MAX else await asyncio.to_thread(_by_tags, series)
+        if whole is not None and (parsed := whole._replace(everything=series)).size_bytes <= POSTINGS_BYTES_MAX:
+            self._cache.put(collection, parsed)
+        return series
 
     async def _candidates(
         self, handle: CollectionHandle, wanted: _Wanted, session: dict[str, int]
@@ -194,7 +210,7 @@ async def _fewest_matches(
     return fewest
 
 
-def _by_tags(series: list[tuple[bytes, Mapping[str, Any]]]) -> list[tuple[bytes, Mapping[str, Any]]]:
+def _by_tags(series: _Selection) -> _Selection:
     try:
         return sorted(series, key=lambda item: list(item[1].items()))
     except TypeError:  # a series has an attribute that is not a string

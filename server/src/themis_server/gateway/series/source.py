@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, TypeAlias
 
@@ -96,7 +96,12 @@ class PointSource:
                 yield chunk
 
     async def collect(
-        self, series: Sequence[int], times: tuple[int, int], fields: tuple[str, ...], bytes_max: int
+        self,
+        series: Sequence[int],
+        times: tuple[int, int],
+        fields: tuple[str, ...],
+        bytes_max: int,
+        measure: Callable[[Points], int] = points_bytes,
     ) -> tuple[list[Series], int]:
         """Return those of some series that have points and any of `fields` (none: all), and the size of their points.
 
@@ -108,7 +113,7 @@ class PointSource:
         def keep(chunk: Chunk) -> int:
             for number, points in chunk.items():
                 pieces.setdefault(number, []).append(points)
-            return sum(map(points_bytes, chunk.values()))
+            return sum(map(measure, chunk.values()))
 
         def join() -> list[Series]:
             found = [Series(self.tags[number], join_pieces(pieces.pop(number), fields)) for number in sorted(pieces)]
@@ -120,6 +125,18 @@ class PointSource:
             if size > bytes_max:
                 raise MemoryExceeded("the points of the result")
         return await asyncio.to_thread(join), size
+
+    async def pages(self, series: Sequence[int], times: tuple[int, int]) -> AsyncIterator[PointsResult]:
+        """Yield the stored rows of series in the days of a time range, shard by shard."""
+        page_bytes = max(min(self.memory_bytes_max // _PAGES_SHARE, FIRST_PAGE_BYTES, _PAGE_BYTES_MAX), 1)
+        for place, first in self._requests(series, bucket_of(times[0]), bucket_of(times[1] - 1)):
+            part = replace(first, bytes_max=page_bytes)
+            while True:
+                (page,) = await self._read([(place, part)])
+                yield page
+                if not page.more:
+                    break
+                part = replace(part, after=page.rows[-1][0])
 
     async def stored_times(self, times: tuple[int, int]) -> tuple[int, int] | None:
         """Narrow a time range to the days from the first to the last that may have points; None if none has."""

@@ -492,10 +492,8 @@ class BlockWriter:
             return f"span({write.value(source.left)}, {write.value(source.right)})"
         if isinstance(source, Subplan):
             return write.rows(source)
-        needs = self._projections.get(step.variable.id)
         consumer = next((one for one in self.later_steps() if isinstance(one, Limit | Sort | Collect | Modify)), None)
-        reads_all = needs is not None and (needs.whole or needs.text) and not isinstance(consumer, Limit)
-        return write.loop_source(source, step.at, reads_all=reads_all)
+        return write.loop_source(source, step.at, may_end_early=isinstance(consumer, Limit))
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

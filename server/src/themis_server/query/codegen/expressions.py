@@ -315,11 +315,11 @@ class ExpressionWriter:
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
         return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
 
-    def loop_source(self, node: Node, at: int, *, reads_all: bool) -> str:
-        """Return the Python expression that iterates over an array. See `Function.iterate` for `reads_all`."""
+    def loop_source(self, node: Node, at: int, *, may_end_early: bool) -> str:
+        """Return the Python expression that iterates over an array. See `Function.iterate` for `may_end_early`."""
         if isinstance(node, Call) and (iterate := FUNCTIONS[node.name].iterate) is not None:
             arguments = self._arguments(node, [self.value(argument) for argument in node.arguments])
-            return f"({self.constant(iterate)}(run, {reads_all}, {arguments}) or require_array(run, None, {at}))"
+            return f"({self.constant(iterate)}(run, {may_end_early}, {arguments}) or require_array(run, None, {at}))"
         return f"require_array(run, {self.value(node)}, {at})"
 
     def _checks_arguments(self, call: Call) -> bool:

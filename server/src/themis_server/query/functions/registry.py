@@ -38,7 +38,7 @@ class Function(NamedTuple):
     iterate: Callable[..., Iterator[Any] | None] | None = None
     """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null.
 
-    After the run, it is told whether the loop uses whole elements and has no LIMIT that would end it early.
+    After the run, it is told whether a LIMIT may end the loop early.
     """
 
 

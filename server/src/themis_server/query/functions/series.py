@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import partial
-from itertools import chain, count, islice, repeat
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, count, repeat
 from typing import Any, Final, TypeAlias
 
 import msgspec
@@ -35,20 +34,13 @@ _TAGS: Final = dict[str, str | tuple[str, ...]]
 _Page: TypeAlias = Sequence[SeriesPoints]
 
 
-def _iterate_points(run: Run, reads_all: bool, *arguments: Any) -> Iterator[dict[str, Any]] | None:
-    read = _reader(run, *arguments)
-    return None if read is None else _loop_rows(run, read, reads_all=reads_all)
+def _iterate_points(run: Run, may_end_early: bool, *arguments: Any) -> Iterator[dict[str, Any]] | None:
+    pages = _pages(run, may_end_early, *arguments)
+    return None if pages is None else _loop_rows(run, pages)
 
 
-def _loop_rows(run: Run, read: Callable[[], Iterator[_Page]], *, reads_all: bool) -> Iterator[dict[str, Any]]:
-    builder, pages = _RowBuilder(run), read()
-    if reads_all and len(first := list(islice(pages, 2))) > 1:
-        # A row has null for the fields that its series gets only later, so a first pass collects the names.
-        for page in chain(first, pages):
-            builder.add_names(page)
-        pages = read()
-    elif reads_all:
-        pages = iter(first)
+def _loop_rows(run: Run, pages: Iterator[_Page]) -> Iterator[dict[str, Any]]:
+    builder = _RowBuilder(run)
     for page in pages:
         builder.add_names(page)
         yield from builder.rows(page)
@@ -63,17 +55,23 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
     the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
     suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
     """
-    if (read := _reader(run, collection, start, end, tags, windows)) is None:
+    if (pages := _pages(run, False, collection, start, end, tags, windows)) is None:
         return None
-    builder, found = _RowBuilder(run), list(chain.from_iterable(read()))
+    builder, found = _RowBuilder(run), list(chain.from_iterable(pages))
     builder.add_names(found)
     return list(builder.rows(found))
 
 
-def _reader(
-    run: Run, collection: Any, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None
-) -> Callable[[], Iterator[_Page]] | None:
-    """Return a function that reads the pages of a call; None after a warning about its arguments."""
+def _pages(
+    run: Run,
+    may_end_early: bool,
+    collection: Any,
+    start: Any = None,
+    end: Any = None,
+    tags: Any = None,
+    windows: Any = None,
+) -> Iterator[_Page] | None:
+    """Return the pages of a call, which are read as they are taken; None after a warning about its arguments."""
     found = run.store.collection(collection) if collection.__class__ is str else None
     if found is None:
         run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
@@ -99,8 +97,9 @@ def _reader(
         options.by,
         options.zone,
         options.unit,
+        may_end_early,
     )
-    return partial(run.store.points, found, request)
+    return run.store.points(found, request)
 
 
 class _RowBuilder:
