@@ -22,8 +22,9 @@ def test_the_examples_run(themis_node: LocalNode) -> None:
     assert "Document(id='bread'" in done.stdout
     assert "['Analytical Engine']" in done.stdout
     assert "There are two." in done.stdout
-    recent, triplets, labels = done.stdout.splitlines()[-3:]
+    recent, hybrid, triplets, labels = done.stdout.splitlines()[-4:]
     assert "Baking bread" in recent
     assert "Filing taxes" not in recent
+    assert "Filing taxes" in hybrid
     assert "wrote about" in triplets
     assert labels == "[{'label': 'machine', 'n': 1}, {'label': 'person', 'n': 1}]"

@@ -65,6 +65,21 @@ async def test_metadata_filters_for_event_loops(store: ThemisVectorStore) -> Non
     assert ids(await store.as_retriever(search_type="mmr", search_kwargs={"k": 1}).ainvoke("dog")) == ["dog"]
 
 
+async def test_keyword_and_hybrid_retrieval(store: ThemisVectorStore) -> None:
+    store.add_texts(["stone"], ids=["pebble"])
+    store.add_texts(["cat"], [{"a.b": 1}], ids=["flat"])
+    keyword = store.as_retriever(search_type="keyword", search_kwargs={"filter": {"legs": 4}})
+    assert keyword.invoke("lnyx") == await keyword.ainvoke("lnyx") == store.get_by_ids(["lynx"])
+    assert keyword.invoke("lnyx", typos=False) == keyword.invoke(" ") == []
+    hybrid = store.as_retriever(search_type="hybrid", search_kwargs={"k": 2, "filter": {"legs": {"$ne": None}}})
+    assert ids(hybrid.invoke("cat")) == ids(await hybrid.ainvoke("cat")) == ["cat", "lynx"]
+    assert ids(hybrid.invoke("cat", synonyms=[["cat", "dog"]])) == ["cat", "dog"]
+    with pytest.raises(ValueError, match="a key with a dot"):
+        store.search("cat", "keyword", filter={"a.b": 1})
+    with pytest.raises(TypeError, match="argument score_threshold"):
+        store.search("cat", "hybrid", score_threshold=0.5)
+
+
 def test_scores_are_cosines_and_relevance_is_between_0_and_1(store: ThemisVectorStore) -> None:
     scores = {found.id: score for found, score in store.similarity_search_with_score("cat")}
     assert scores["cat"] == pytest.approx(1)
@@ -124,6 +139,8 @@ def test_a_filter_deletes_what_it_finds(
     store: ThemisVectorStore, themis_db: ThemisClient, where: dict[str, Any], wanted: set[str]
 ) -> None:
     assert set(ids(store.similarity_search("cat", filter=where))) == wanted
+    assert set(ids(store.search("cat lynx dog stone", "keyword", filter=where))) == wanted
+    assert set(ids(store.search("cat", "hybrid", filter=where))) == wanted
     store.delete(filter=where)
     assert set(themis_db.query("FOR a IN animals RETURN a.id")) == set(ANIMALS) - wanted
 

@@ -117,8 +117,42 @@ async def test_the_same_for_event_loops(store: ThemisVectorStore) -> None:
 
 
 def test_what_cannot_be_done_is_reported(store: ThemisVectorStore) -> None:
-    with pytest.raises(ValueError, match="not in the mode 'hybrid'"):
+    with pytest.raises(ValueError, match="not in the mode 'svm'"):
+        store.query(VectorStoreQuery(query_embedding=[1.0, 0.0], mode=VectorStoreQueryMode.SVM))
+    with pytest.raises(ValueError, match="the mode 'hybrid' needs a query_str"):
         store.query(VectorStoreQuery(query_embedding=[1.0, 0.0], mode=VectorStoreQueryMode.HYBRID))
+    with pytest.raises(ValueError, match="alpha must be from 0"):
+        nearest(store, query_str="dogs", mode="hybrid", alpha=2)
+    with pytest.raises(ValueError, match=r"cannot filter by 'a\.b'"):
+        by_words(store, filters=MetadataFilters(filters=[MetadataFilter(key="a.b", value=1)]))
+    with pytest.raises(TypeError, match="argument where"):
+        store.query(VectorStoreQuery(query_str="dogs", mode=VectorStoreQueryMode.SPARSE), where={"legs": 2})
+
+
+def by_words(store: ThemisVectorStore, **wanted: Any) -> set[str]:
+    query = VectorStoreQuery(query_str="about", mode=VectorStoreQueryMode.TEXT_SEARCH, similarity_top_k=20, **wanted)
+    return set(store.query(query).ids or ())
+
+
+def test_words_and_embeddings_rank_together(store: ThemisVectorStore) -> None:
+    def ranked(alpha: float | None) -> list[str] | None:
+        return nearest(store, query_str="stone", mode="hybrid", alpha=alpha)
+
+    assert ranked(0) == nearest(store, query_str="stnoes", mode="sparse") == ["stones"]
+    assert ranked(None) == ["stones", "cats/1", "dogs", "birds"]
+    assert ranked(0.99) == ranked(1) == ["cats/1", "dogs", "birds", "stones"]
+    index = VectorStoreIndex.from_vector_store(store, embed_model=MockEmbedding(embed_dim=2))
+    (found,) = index.as_retriever(vector_store_query_mode="hybrid", hybrid_top_k=1).retrieve("birds")
+    assert found.node == NODES[2]
+
+
+def test_keyword_search_has_the_same_filters(store: ThemisVectorStore) -> None:
+    four, two = (MetadataFilter(key="legs", value=legs) for legs in (4, 2))
+    either = MetadataFilters(filters=[four, two, MetadataFilters(filters=[])], condition=FilterCondition.OR)
+    assert by_words(store, filters=MetadataFilters(filters=[either], condition=FilterCondition.NOT)) == {"stones"}
+    assert by_words(store, filters=either, doc_ids=["atlas"]) == {"birds"}
+    assert by_words(store, node_ids=["birds", "dogs"]) == {"birds", "dogs"}
+    assert by_words(store, doc_ids=[]) == set()
 
 
 def test_an_index_keeps_its_nodes_there(themis_db: ThemisClient) -> None:
@@ -155,6 +189,7 @@ def test_filters_mean_what_they_mean_to_llamaindex(themis_db: ThemisClient) -> N
             filters = MetadataFilters(filters=[MetadataFilter(key="x", operator=FilterOperator(operator), value=value)])
             found = {one.node_id for one in store.get_nodes(filters=filters)}
             assert found == {name for name in metadata if matches(filters, name)}, (operator, value)
+            assert by_words(store, filters=filters) == found, (operator, value)
 
 
 def test_one_value_is_a_list_of_one_and_an_empty_group_is_no_condition(store: ThemisVectorStore) -> None:

@@ -1,4 +1,4 @@
-"""Translates metadata filters to AQL conditions. Names and values are always bind parameters.
+"""Translates metadata filters to AQL conditions, and to those of `search`. Names and values are never code.
 
 The filter syntax is that of the server's vector search. Searches and deletes share this translation.
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-__all__ = ["Condition"]
+__all__ = ["Condition", "SearchFilter"]
 
 _JUNCTIONS: Final = {"$and": " && ", "$or": " || "}
 _EQUALITIES: Final = {"$eq": "==", "$ne": "!="}
@@ -100,8 +100,7 @@ class Condition:
         if isinstance(value, Mapping) or (value is None and operator in _MEMBERSHIPS):
             raise ValueError(f"{operator} cannot compare with {value!r}")
         if operator in _MEMBERSHIPS:
-            values = [value] if isinstance(value, str) or not hasattr(value, "__iter__") else list(value)
-            return f"{attribute} {_MEMBERSHIPS[operator]} {self._bind(values)}"
+            return f"{attribute} {_MEMBERSHIPS[operator]} {self._bind(_members(value))}"
         bound = self._bind(value)
         # AQL also orders values across types: a missing year would be less than 2020, and any string greater.
         return f"TYPENAME({attribute}) == TYPENAME({bound}) && {attribute} {_RANGES[operator]} {bound}"
@@ -110,6 +109,44 @@ class Condition:
         name = f"p{len(self.params)}"
         self.params[name] = value
         return f"@{name}"
+
+
+class SearchFilter:
+    """The same filter in the language of the SDK's `search`. It raises what `Condition` does.
+
+    Attributes:
+        conditions: The filter, with paths from the root of the document.
+        dotted: The names with a dot. `search` takes them for nested attributes only.
+    """
+
+    def __init__(self, where: Mapping[str, Any] | None) -> None:
+        Condition(where)  # validates it
+        self.dotted: set[str] = set()
+        self.conditions = self._filter(where or {})
+
+    def _filter(self, where: Mapping[str, Any]) -> dict[str, Any]:
+        translated: dict[str, Any] = {}
+        for name, operand in where.items():
+            if name in _JUNCTIONS:
+                translated[name] = [self._filter(one) for one in operand]
+            elif name == "$not":
+                translated[name] = self._filter(operand)
+            else:
+                if "." in str(name):
+                    self.dotted.add(str(name))
+                translated[f"metadata.{name}"] = _with_lists(operand) if _has_operators(operand) else {"$eq": operand}
+        return translated
+
+
+def _with_lists(operators: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        name: _with_lists(value) if name == "$not" else _members(value) if name in _MEMBERSHIPS else value
+        for name, value in operators.items()
+    }
+
+
+def _members(value: Any) -> list[Any]:
+    return [value] if isinstance(value, str) or not hasattr(value, "__iter__") else list(value)
 
 
 def _has_operators(operand: object) -> bool:

@@ -11,11 +11,12 @@ import numpy as np
 from langchain_core.documents import Document
 from langchain_core.embeddings import Embeddings
 from langchain_core.runnables.config import run_in_executor
-from langchain_core.vectorstores import VectorStore
+from langchain_core.vectorstores import VectorStore, VectorStoreRetriever
 from langchain_core.vectorstores.utils import maximal_marginal_relevance
 
-from langchain_themisdb.filters import Condition
+from langchain_themisdb.filters import Condition, SearchFilter
 from langchain_themisdb.keys import key_of_id
+from langchain_themisdb.retrievers import ThemisRetriever
 from themis import AlreadyExists, Database, QueryError, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
@@ -24,6 +25,9 @@ _NO_COMPARABLE_VECTOR: Final = 1554
 """The AQL error number for a dimension that no stored vector has."""
 _HINTS: Final = frozenset({"batch_size", "fetch_k", "lambda_mult"})
 """Arguments that LangChain and its retrievers pass along, and that can safely be ignored."""
+_SEARCH_OPTIONS: Final = frozenset(
+    {"analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "vector_weight", "candidates"}
+)
 
 
 class ThemisVectorStore(VectorStore):
@@ -34,8 +38,8 @@ class ThemisVectorStore(VectorStore):
 
     The `filter` of the searches and of `delete` matches metadata: `{"lang": "en"}`, or with `$eq`, `$ne`, `$gt`,
     `$gte`, `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. `$and`, `$or` and `$not` combine filters.
-    Nested attributes use paths: `{"author.name": "A"}`. All searches accept `score_threshold`, the minimum relevance
-    from 0 to 1. An unknown argument raises `TypeError`.
+    Nested attributes use paths: `{"author.name": "A"}`. Searches by similarity accept `score_threshold`, the minimum
+    relevance from 0 to 1. An unknown argument raises `TypeError`.
 
     Args:
         embedding: The embedding model.
@@ -206,6 +210,67 @@ class ThemisVectorStore(VectorStore):
         vectors = [row["embedding"] for row in found]
         chosen = maximal_marginal_relevance(np.array(embedding, np.float32), vectors, lambda_mult, k) if found else []
         return [_document(found[index]) for index in chosen]
+
+    def search(self, query: str, search_type: str, **kwargs: Any) -> list[Document]:
+        """Search as LangChain does, or with the types `keyword` and `hybrid`.
+
+        `keyword` ranks by the words of the query, and `hybrid` fuses that ranking with the one by similarity. Both take
+        `k`, `filter`, and these options of the SDK's `search`: `analyzer`, `operator`, `typos`, `prefix`, `synonyms`,
+        `stop_words`, `vector_weight` and `candidates`.
+        """
+        if search_type == "keyword":
+            return self._search(query, None, **kwargs)
+        if search_type == "hybrid":
+            return self._search(query, self._embedding.embed_query(query), **kwargs)
+        return super().search(query, search_type, **kwargs)
+
+    async def asearch(self, query: str, search_type: str, **kwargs: Any) -> list[Document]:
+        """Like `search`."""
+        if search_type not in ("keyword", "hybrid"):
+            return await super().asearch(query, search_type, **kwargs)
+        vector = await self._embedding.aembed_query(query) if search_type == "hybrid" else None
+        return await run_in_executor(None, self._search, query, vector, **kwargs)
+
+    def as_retriever(self, **kwargs: Any) -> VectorStoreRetriever:
+        """Return a retriever, whose `search_type` may be any that `search` has."""
+        tags = kwargs.pop("tags", None) or self._get_retriever_tags()
+        return ThemisRetriever(vectorstore=self, tags=tags, **kwargs)
+
+    def _search(
+        self,
+        query: str,
+        vector: list[float] | None,
+        /,
+        k: int = 4,
+        filter: Mapping[str, Any] | None = None,
+        **kwargs: Any,
+    ) -> list[Document]:
+        options = {name: kwargs.pop(name) for name in _SEARCH_OPTIONS & kwargs.keys()}
+        _reject_unknown(kwargs)
+        where = SearchFilter(filter)
+        for name in sorted(where.dotted):
+            self._check_nested(name)
+        if vector is None and not query.strip():
+            return []
+        found = self._collection.search(
+            query,
+            fields={"text": 1},
+            filter=where.conditions,
+            array_matching="whole",
+            vector=None if vector is None else _as_floats(vector),
+            limit=k,
+            **{"prefix": False, **options},  # a question is complete
+        )
+        return [_document(hit.document) for hit in found.hits]
+
+    def _check_nested(self, name: str) -> None:
+        """Raise `ValueError` if a path is also a flat key of some metadata, which `search` would overlook."""
+        text = "FOR d IN @@all FILTER d.metadata[@name] != null COLLECT WITH COUNT INTO n RETURN n"
+        if self._client.query(text, {"@all": self._collection.name, "name": name}) != [0]:
+            raise ValueError(
+                f"keyword and hybrid search cannot filter by a key with a dot, as {name!r} is in some metadata: "
+                "rename or nest it, or search by similarity"
+            )
 
     def _select_relevance_score_fn(self) -> Callable[[float], float]:
         return _relevance

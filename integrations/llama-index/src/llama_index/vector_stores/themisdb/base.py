@@ -20,6 +20,7 @@ from llama_index.core.vector_stores.utils import metadata_dict_to_node, node_to_
 from llama_index.vector_stores.themisdb.arguments import as_list, reject_unknown
 from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
+from llama_index.vector_stores.themisdb.keywords import KEYWORD_MODES, best_matches
 from llama_index.vector_stores.themisdb.nearest import nearest
 
 from themis import AlreadyExists, Database, ThemisClient
@@ -116,12 +117,20 @@ class ThemisVectorStore(BasePydanticVectorStore):
         return [_node(entity) for entity in sorted(entities, key=lambda entity: positions.get(entity["id"], 0))]
 
     def query(self, query: VectorStoreQuery, **kwargs: Any) -> VectorStoreQueryResult:
-        """Return the nodes with the nearest embeddings, and their cosine similarities."""
-        reject_unknown(kwargs)
-        # LlamaIndex's retrievers pass an empty list to mean any node.
-        conditions = _build_conditions(query.node_ids or None, query.filters)
-        conditions.require_in(_SOURCE, query.doc_ids)
-        found = nearest(self._client, self.collection, query, conditions)
+        """Return the nodes with the nearest embeddings, and their cosine similarities.
+
+        The modes `text_search` and `sparse` rank by the words of `query_str` instead, and `hybrid` fuses both rankings,
+        weighted by `alpha`. They take these options of the SDK's `search`: `analyzer`, `operator`, `typos`, `prefix`,
+        `synonyms`, `stop_words` and `candidates`.
+        """
+        if query.mode in KEYWORD_MODES:
+            found = best_matches(self._client, self.collection, query, kwargs)
+        else:
+            reject_unknown(kwargs)
+            # LlamaIndex's retrievers pass an empty list to mean any node.
+            conditions = _build_conditions(query.node_ids or None, query.filters)
+            conditions.require_in(_SOURCE, query.doc_ids)
+            found = nearest(self._client, self.collection, query, conditions)
         return VectorStoreQueryResult(
             nodes=[_node(entity) for entity, _ in found],
             similarities=[score for _, score in found],

@@ -8,7 +8,7 @@ from typing import Any, Final
 from llama_index.core.vector_stores.types import FilterCondition, FilterOperator, MetadataFilter, MetadataFilters
 from llama_index.vector_stores.themisdb.arguments import as_list
 
-__all__ = ["FilterBuilder"]
+__all__ = ["FilterBuilder", "operand_of"]
 
 _HAS: Final = "(IS_STRING({found}) ? IS_STRING({part}) && CONTAINS({found}, {part}) : {part} IN {found})"
 """Python's `in`, as LlamaIndex defines it: list membership or substring."""
@@ -96,7 +96,7 @@ class FilterBuilder:
         test = _TESTS.get(item.operator)
         if test is None:
             raise ValueError(f"ThemisDB has no filter {item.operator.value!r}")
-        value = "" if "{value}" not in test else self._param(_operand(item))
+        value = "" if "{value}" not in test else self._param(operand_of(item))
         return test.format(found=f"d.{self._within}[{self._param(item.key)}]", value=value)
 
     def _param(self, value: Any) -> str:
@@ -105,7 +105,8 @@ class FilterBuilder:
         return f"@{name}"
 
 
-def _operand(item: MetadataFilter) -> Any:
+def operand_of(item: MetadataFilter) -> Any:
+    """Return the value of a filter in the form that its operator takes. Raises ValueError."""
     operator, value = FilterOperator(item.operator), item.value
     if operator in _STRING_OPERATORS and not isinstance(value, str):
         raise ValueError(f"the filter {operator.value!r} on {item.key!r} needs a string, not {value!r}")

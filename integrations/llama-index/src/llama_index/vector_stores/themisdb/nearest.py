@@ -9,7 +9,7 @@ from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 
 from themis import ThemisClient
 
-__all__ = ["nearest"]
+__all__ = ["embedding_of", "nearest"]
 
 
 def nearest(
@@ -23,11 +23,7 @@ def nearest(
     mode = VectorStoreQueryMode(query.mode)
     if mode is not VectorStoreQueryMode.DEFAULT:
         raise ValueError(f"ThemisDB searches by vectors, and not in the mode {mode.value!r}")
-    if query.embedding_field not in (None, "embedding"):
-        raise ValueError(f"the vectors are in the field 'embedding', not in {query.embedding_field!r}")
-    wanted = [] if query.query_embedding is None else [float(number) for number in query.query_embedding]
-    if not any(wanted):
-        raise ValueError("the query needs an embedding that is not all zeros")
+    wanted = embedding_of(query)
     text = f"""
         FOR d IN @@all {conditions}
           LET score = COSINE_SIMILARITY(d.embedding, @wanted)
@@ -43,3 +39,13 @@ def nearest(
             "use the model that made them"
         )
     return found
+
+
+def embedding_of(query: VectorStoreQuery) -> list[float]:
+    """Return the vector to search for. Raises ValueError if there is none, or it is meant for another field."""
+    if query.embedding_field not in (None, "embedding"):
+        raise ValueError(f"the vectors are in the field 'embedding', not in {query.embedding_field!r}")
+    wanted = [] if query.query_embedding is None else [float(number) for number in query.query_embedding]
+    if not any(wanted):
+        raise ValueError("the query needs an embedding that is not all zeros")
+    return wanted
