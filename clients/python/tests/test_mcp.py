@@ -71,7 +71,7 @@ async def assistant(url: str, namespace: str, *flags: str) -> AsyncIterator[Assi
 async def test_it_reports_what_there_is(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         tools = (await one.client.list_tools()).tools
-        assert [tool.name for tool in tools] == ["list_collections", "query", "explain"]
+        assert [tool.name for tool in tools] == ["list_collections", "query", "explain", "search"]
         assert all(tool.annotations and tool.annotations.read_only_hint and tool.description for tool in tools)
         found = await one.read("list_collections")
         users = {"_key": "string", "name": "string", "note": "string", "age": "null or number", "tags": "array"}
@@ -103,6 +103,22 @@ async def test_it_runs_and_explains_queries(endpoint: str, shop: str) -> None:
         done, said = await one.call("query", text="FOR u IN users RETRUN u")
         assert not done
         assert "line 1, column" in said
+
+
+async def test_it_searches(endpoint: str, shop: str) -> None:
+    with ThemisClient(endpoint, namespace=shop) as db:
+        db.put("document", "users", "cy", {"name": "Cyril", "tags": ["a"], "note": "x " * 20_000, "v": [0.5] * 1536})
+    async with assistant(endpoint, shop) as one:
+        asked = {"collection": "users", "query": "cyrill ann", "filter": {"tags": "a"}, "facets": ["tags"]}
+        found = await one.read("search", **asked, fields=["name"])
+        (hit,) = found["hits"]
+        assert (found["total"], found["facets"]) == (1, {"tags": [{"value": "a", "count": 1}]})
+        assert hit["highlights"] == {"name": ["<mark>Cyril</mark>"]}
+        assert hit["document"]["note"].endswith("... (40,000 characters)")
+        assert hit["document"]["v"][-1] == "... (1,536 elements)"
+        done, said = await one.call("search", **asked)
+        assert not done
+        assert "name the attributes to search in fields" in said
 
 
 async def test_it_changes_nothing(endpoint: str, shop: str) -> None:

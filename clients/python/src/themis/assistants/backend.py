@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from themis import Collection, ThemisClient, ThemisError
-from themis.assistants.truncation import truncate_rows
+from themis.assistants.truncation import abridge, truncate_rows
 
 __all__ = ["ReadOnlyError", "ToolBackend"]
 
@@ -70,6 +70,23 @@ class ToolBackend:
     def explain(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> str:
         """Return the execution plan of a query. Raises ThemisError."""
         return str(self._client_for(namespace).explain(text, params))
+
+    def search(self, collection: str, query: str, options: Mapping[str, Any], namespace: str | None) -> dict[str, Any]:
+        """Search a collection and return as many hits as fit in a result. Raises ThemisError."""
+        if isinstance(fields := options["fields"], list):
+            options = {**options, "fields": dict.fromkeys(fields, 1)}
+        client = self._client_for(namespace)
+        found = client.search(collection, query, highlight=True, array_matching="elements", **options)
+        hits = [
+            {"score": hit.score, "highlights": hit.highlights, "document": abridge(hit.document)} for hit in found.hits
+        ]
+        shown = truncate_rows(hits, advice="Use offset for the next hits, or query for single attributes.")
+        result = {"total": found.total, "hits": shown.pop("rows"), **shown}
+        if found.facets:
+            result["facets"] = abridge(found.facets)
+        if found.warnings:
+            result["warnings"] = [warning.message for warning in found.warnings]
+        return result
 
     def _client_for(self, namespace: str | None) -> ThemisClient:
         return self._client if namespace is None else self._client.with_options(namespace=namespace)

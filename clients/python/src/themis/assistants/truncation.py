@@ -7,15 +7,23 @@ from typing import Any, Final
 
 import msgspec
 
-__all__ = ["RESULT_CHARS_MAX", "truncate_rows"]
+__all__ = ["RESULT_CHARS_MAX", "abridge", "truncate_rows"]
 
 RESULT_CHARS_MAX: Final = 20_000
 """The maximum number of characters of rows in a result: a few thousand tokens."""
 
+_TEXT_CHARS_MAX: Final = 500
+_ELEMENTS_MAX: Final = 20
+
 _encode: Final = msgspec.json.Encoder().encode
 
 
-def truncate_rows(rows: Iterable[Any], budget: int = RESULT_CHARS_MAX) -> dict[str, Any]:
+def truncate_rows(
+    rows: Iterable[Any],
+    budget: int = RESULT_CHARS_MAX,
+    *,
+    advice: str = "Use LIMIT, FILTER, COLLECT or fewer attributes.",
+) -> dict[str, Any]:
     """Return the rows that fit. If some are omitted, `more` explains how to narrow the query."""
     shown: list[Any] = []
     for row in rows:
@@ -24,9 +32,21 @@ def truncate_rows(rows: Iterable[Any], budget: int = RESULT_CHARS_MAX) -> dict[s
         if budget >= 0:
             shown.append(row)
         elif shown:
-            more = f"Only the first {len(shown)} rows are shown. Use LIMIT, FILTER, COLLECT or fewer attributes."
+            more = f"Only the first {len(shown)} rows are shown. {advice}"
             return {"rows": shown, "more": more}
         else:
             more = f"The first row has {len(text):,} characters, too many to show. Return fewer attributes."
             return {"rows": [], "first_row_begins": text[: RESULT_CHARS_MAX // 10], "more": more}
     return {"rows": shown}
+
+
+def abridge(value: Any) -> Any:
+    """Return a value with long texts and arrays, such as embeddings, cut short. Each cut says what it leaves out."""
+    if isinstance(value, dict):
+        return {name: abridge(member) for name, member in value.items()}
+    if isinstance(value, list):
+        rest = [f"... ({len(value):,} elements)"] if len(value) > _ELEMENTS_MAX else []
+        return [*map(abridge, value[:_ELEMENTS_MAX]), *rest]
+    if isinstance(value, str) and len(value) > _TEXT_CHARS_MAX:
+        return f"{value[:_TEXT_CHARS_MAX]}... ({len(value):,} characters)"
+    return value
