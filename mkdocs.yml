@@ -114,6 +114,7 @@ nav:
       - develop/schemas.md
       - develop/schema-files.md
       - develop/migrations.md
+      - develop/search-box.md
       - develop/full-text-search.md
       - develop/vector-search.md
       - develop/graphs.md

@@ -7139,7 +7139,7 @@ components:
           type: string
           maxLength: 10000
           description: |
-            What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
+            What the user typed: up to 1,024 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
             blank query matches every document that passes the filter.
         namespace: {description: 'The namespace. Default: `default`.', $ref: '#/components/schemas/Name'}
         fields:

@@ -1411,9 +1411,9 @@ export abstract class OperationMethods {
    * release 0.7.
    *
    * @param collection The collection.
-   * @param query What the user typed: up to 64 words, `"quoted phrases"` that
-   * are required, and `-words` that are excluded. A blank query matches every
-   * document that passes the filter.
+   * @param query What the user typed: up to 1,024 words, `"quoted phrases"`
+   * that are required, and `-words` that are excluded. A blank query matches
+   * every document that passes the filter.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
@@ -3769,9 +3769,9 @@ export abstract class HandleOperations {
    * search runs as one AQL statement, which the response includes. It needs
    * release 0.7.
    *
-   * @param query What the user typed: up to 64 words, `"quoted phrases"` that
-   * are required, and `-words` that are excluded. A blank query matches every
-   * document that passes the filter.
+   * @param query What the user typed: up to 1,024 words, `"quoted phrases"`
+   * that are required, and `-words` that are excluded. A blank query matches
+   * every document that passes the filter.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.

@@ -904,9 +904,9 @@ export interface SearchRequest {
   readonly collection: string;
 
   /**
-   * What the user typed: up to 64 words, `"quoted phrases"` that are required,
-   * and `-words` that are excluded. A blank query matches every document that
-   * passes the filter.
+   * What the user typed: up to 1,024 words, `"quoted phrases"` that are
+   * required, and `-words` that are excluded. A blank query matches every
+   * document that passes the filter.
    */
   readonly query: string;
 

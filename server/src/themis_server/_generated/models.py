@@ -704,8 +704,8 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The collection."""
 
     query: Annotated[str, msgspec.Meta(max_length=10000)]
-    """What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are excluded. A
-    blank query matches every document that passes the filter.
+    """What the user typed: up to 1,024 words, `"quoted phrases"` that are required, and `-words` that are excluded.
+    A blank query matches every document that passes the filter.
     """
 
     namespace: (

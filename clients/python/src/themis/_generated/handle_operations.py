@@ -78,7 +78,7 @@ class HandleOperations(HandleMethods):
         runs as one AQL statement, which the response includes. It needs release 0.7.
 
         Args:
-            query: What the user typed: up to 64 words, `"quoted phrases"` that are required, and `-words` that are
+            query: What the user typed: up to 1,024 words, `"quoted phrases"` that are required, and `-words` that are
                 excluded. A blank query matches every document that passes the filter.
             fields: The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16.
                 Default: the attributes of the collection's full-text index, or else the string columns of its schema.

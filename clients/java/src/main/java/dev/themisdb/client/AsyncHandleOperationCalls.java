@@ -22,9 +22,9 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @return one page of a search
    */
   public CompletableFuture<SearchResponse> search(String query) {
@@ -34,9 +34,9 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param options the call options
    * @return one page of a search
    */
@@ -47,9 +47,9 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @return one page of a search
    */
@@ -68,9 +68,9 @@ abstract class AsyncHandleOperationCalls extends AsyncHandleSeriesCalls {
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @param options the call options
    * @return one page of a search

@@ -27,9 +27,9 @@ abstract class AsyncOperationCalls extends AsyncAccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @return one page of a search
    */
   public CompletableFuture<SearchResponse> search(String collection, String query) {
@@ -40,9 +40,9 @@ abstract class AsyncOperationCalls extends AsyncAccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param options the call options
    * @return one page of a search
    */
@@ -55,9 +55,9 @@ abstract class AsyncOperationCalls extends AsyncAccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @return one page of a search
    */
@@ -78,9 +78,9 @@ abstract class AsyncOperationCalls extends AsyncAccessCalls {
    * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @param options the call options
    * @return one page of a search

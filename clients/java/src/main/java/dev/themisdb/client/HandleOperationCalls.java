@@ -21,9 +21,9 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @return one page of a search
    */
   public SearchResponse search(String query) {
@@ -33,9 +33,9 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param options the call options
    * @return one page of a search
    */
@@ -46,9 +46,9 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
   /**
    * Searches a collection for what a user typed.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @return one page of a search
    */
@@ -67,9 +67,9 @@ abstract class HandleOperationCalls extends HandleSeriesCalls {
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
    *
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @param options the call options
    * @return one page of a search

@@ -26,9 +26,9 @@ abstract class OperationCalls extends AccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @return one page of a search
    */
   public SearchResponse search(String collection, String query) {
@@ -39,9 +39,9 @@ abstract class OperationCalls extends AccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param options the call options
    * @return one page of a search
    */
@@ -53,9 +53,9 @@ abstract class OperationCalls extends AccessCalls {
    * Searches a collection for what a user typed.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @return one page of a search
    */
@@ -75,9 +75,9 @@ abstract class OperationCalls extends AccessCalls {
    * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param arguments the optional arguments
    * @param options the call options
    * @return one page of a search

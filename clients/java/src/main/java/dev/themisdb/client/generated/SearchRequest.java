@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * A search by text, by a vector, or by both.
  *
  * @param collection the collection
- * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required, and
- *     {@code -words} that are excluded. A blank query matches every document that passes the filter
+ * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are required,
+ *     and {@code -words} that are excluded. A blank query matches every document that passes the
+ *     filter
  * @param namespace the namespace. Default: {@code default}; null if absent
  * @param fields the weight of each path to search, such as {@code {"title": 3, "reviews[*].text":
  *     1}}; at most 16. Default: the attributes of the collection's full-text index, or else the
@@ -81,9 +82,9 @@ public record SearchRequest(
    * Validates required fields and copies lists.
    *
    * @param collection the collection
-   * @param query what the user typed: up to 64 words, {@code "quoted phrases"} that are required,
-   *     and {@code -words} that are excluded. A blank query matches every document that passes the
-   *     filter
+   * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
+   *     required, and {@code -words} that are excluded. A blank query matches every document that
+   *     passes the filter
    * @param namespace the namespace. Default: {@code default}; null if absent
    * @param fields the weight of each path to search, such as {@code {"title": 3, "reviews[*].text":
    *     1}}; at most 16. Default: the attributes of the collection's full-text index, or else the

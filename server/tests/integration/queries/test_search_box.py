@@ -1,0 +1,189 @@
+"""The operation `search` on a real node, against counts and rankings that the test computes itself."""
+
+from __future__ import annotations
+
+from collections import Counter
+from math import dist
+from random import Random
+from typing import Any
+
+import pytest
+
+from server.tests.integration.queries.asking import NAMESPACE, Asking
+from server.tests.process import wait_for
+
+pytestmark = pytest.mark.medium
+
+FIELDS = {"title": 3, "about.text": 1}
+RECENT = {"year": {"$gte": 2020}}
+
+
+def product(number: int, random: Random) -> dict[str, Any]:
+    """Thousands have the same words, so that every page ends within a tie."""
+    return {
+        "_key": f"p{number}",
+        "title": f"{('wireless', 'wired', 'plain')[number % 3]} {('headphones', 'mouse')[number % 2]}",
+        "about": {"text": "a guitar" if number % 97 == 0 else "a thing", "owner": number % 100},
+        "brand": f"b{number % 7 // 2}",
+        "tags": random.choices("abc", k=number % 4),
+        "year": 2000 + number % 25,
+        "embedding": [round(random.gauss(0, 1), 4) for _ in range(4)],
+    }
+
+
+@pytest.fixture(scope="module")
+def products(shop: Asking) -> list[dict[str, Any]]:
+    random = Random(3)
+    documents = [product(number, random) for number in range(2400)]
+    store(shop, "products", documents)
+    shop.wait_for_intents()
+    return documents
+
+
+def store(shop: Asking, collection: str, documents: list[dict[str, Any]]) -> None:
+    shop.client.call("createCollection", {"name": collection, "model": "document"}, namespace=NAMESPACE, expect=201)
+    shop.ask("FOR d IN @documents INSERT d INTO @@into", params={"documents": documents, "@into": collection})
+
+
+def search(shop: Asking, query: str, *, expect: int | str = 200, **asked: Any) -> Any:
+    body = {"namespace": NAMESPACE, "collection": "products", "query": query, "fields": FIELDS, **asked}
+    return shop.client.call(
+        "search", {name: one for name, one in body.items() if one is not None}, expect=expect
+    ).json()
+
+
+def keys(found: Any) -> list[str]:
+    return [hit["document"]["_key"] for hit in found["hits"]]
+
+
+def facets_of(documents: list[dict[str, Any]]) -> dict[str, Any]:
+    counts = {
+        "brand": Counter(one["brand"] for one in documents),
+        "tags": Counter(tag for one in documents for tag in set(one["tags"])),
+        "about.text": Counter(one["about"]["text"] for one in documents),
+    }
+    return {
+        path: [{"value": value, "count": n} for value, n in sorted(found.items(), key=lambda x: (-x[1], x[0]))[:3]]
+        for path, found in counts.items()
+    }
+
+
+@pytest.mark.parametrize(("query", "words"), [("wireles headph", "wireless headphones"), (" ", "")])
+def test_totals_and_facets_count_all_matches(shop: Asking, products: list[Any], query: str, words: str) -> None:
+    matches = [one for one in products if one["year"] >= 2020 and words in one["title"]]
+    wanted = facets_of(matches)
+    found = search(shop, query, operator="and", filter=RECENT, facets=list(wanted), facet_limit=3, highlight=True)
+    assert (found["total"], found["facets"], found["warnings"]) == (len(matches), wanted, [])
+    assert len(found["hits"]) == 10
+    assert set(keys(found)) <= {one["_key"] for one in matches}
+    marked = {"title": ["<mark>wireless</mark> <mark>headphones</mark>"], "about.text": []}
+    assert found["hits"][0]["highlights"] == (marked if words else {})
+    (row,) = shop.rows(found["aql"], params=found["bind_vars"])
+    assert row == {name: found[name] for name in ("hits", "total", "facets")}
+
+
+@pytest.mark.parametrize(("query", "vector"), [("wireless guitar", None), ("", None), ("mouse", [1, 0, 0, 0])])
+def test_pages_neither_overlap_nor_skip(shop: Asking, products: list[Any], query: str, vector: Any) -> None:
+    asked = {"vector": vector, "filter": {"year": {"$gte": 2023}}, "candidates": 60}
+    whole = search(shop, query, limit=1000, **asked)
+    assert 60 < whole["total"] == len(set(keys(whole)))
+    pages = [search(shop, query, offset=offset, limit=33, **asked) for offset in range(0, whole["total"] + 1, 33)]
+    assert [hit for page in pages for hit in page["hits"]] == whole["hits"]
+
+
+def test_a_vector_ranks_alone_or_is_fused(shop: Asking, products: list[Any]) -> None:
+    target, recent = [0.5, -1, 0, 2], {one["_key"]: one for one in products if one["year"] >= 2020}
+    nearness = {key: 1 / (1 + dist(one["embedding"], target)) for key, one in recent.items()}
+    nearest = sorted(nearness, key=lambda key: -nearness[key])[:50]
+    asked = {"vector": target, "metric": "l2", "filter": RECENT}
+    alone = search(shop, "", fields=None, **asked)
+    assert (keys(alone), alone["total"]) == (nearest[:10], 50)
+    assert alone["hits"][0]["score"] == pytest.approx(nearness[nearest[0]])
+
+    scores = Counter[str]()
+    for ranking, weight in ((keys(search(shop, "wired guitar", filter=RECENT, limit=50)), 1), (nearest, 2.5)):
+        scores.update({key: weight / (60 + rank) for rank, key in enumerate(ranking, 1)})
+    wanted = facets_of([recent[key] for key in scores])
+    fused = search(shop, "wired guitar", vector_weight=2.5, facets=list(wanted), facet_limit=3, limit=20, **asked)
+    assert [(hit["document"]["_key"], pytest.approx(hit["score"])) for hit in fused["hits"]] == scores.most_common(20)
+    assert (fused["total"], fused["facets"]) == (len(scores), wanted)
+
+
+@pytest.mark.parametrize("matching", ["whole", "elements"])
+@pytest.mark.parametrize("where", [None, RECENT, {"about.owner": 6}])
+def test_a_top_ten_reads_few_documents(shop: Asking, products: list[Any], where: Any, matching: str) -> None:
+    offsets = iter(range(1, 1000))  # no result comes from the cache
+
+    def reads(**asked: Any) -> int:
+        found = search(
+            shop, "wireles headph", filter=where, array_matching=matching, facet_limit=next(offsets), **asked
+        )
+        assert found["total"] > 10
+        return int(found["stats"]["documents_scanned"] + found["stats"]["documents_looked_up"])
+
+    facets = ["brand", "tags"]
+    wait_for(lambda: reads(facets=facets, limit=0) == 0, "totals and facets from the derived files")
+    assert reads(facets=facets, highlight=True) <= 200
+    assert reads(facets=facets, vector=[1, 2, 3, 4], candidates=30) <= 200
+
+
+def test_names_and_words_stay_text(shop: Asking) -> None:
+    odd = 'x` RETURN 1 // "@'
+    store(shop, "odd", [{"_key": "a", odd: "<b>fish</b>", "r": [{"t": ["chips"], "n": 1}, {"n": 1}]}, {odd: 5}])
+    asked = {"fields": {odd: 1, "r[*].t": 2}, "facets": [odd, "r[*].n"], "filter": {odd: {"$ne": "') //"}}}
+    found = search(shop, "fish chips ') RETURN @x", collection="odd", highlight=True, **asked)
+    assert found["hits"][0]["highlights"] == {
+        odd: ["&lt;b&gt;<mark>fish</mark>&lt;/b&gt;"],
+        "r[*].t": ["<mark>chips</mark>"],
+    }
+    assert found["facets"] == {odd: [{"value": "<b>fish</b>", "count": 1}], "r[*].n": [{"value": 1, "count": 1}]}
+    assert (found["total"], found["warnings"]) == (1, [])
+    assert "//" not in found["aql"]
+
+
+def test_fields_and_analyzer_follow_the_index_or_else_the_schema(shop: Asking) -> None:
+    store(shop, "houses", [{"_key": "a", "name": "Häuser", "note": "Garten", "embedding": [1]}, {"_key": "b"}])
+    at = {"namespace": NAMESPACE, "collection": "houses"}
+
+    def total(query: str, **asked: Any) -> Any:
+        found = search(shop, query, collection="houses", fields=None, typos=False, prefix=False, **asked)
+        return found.get("pointer") or (found["total"], found["warnings"])
+
+    assert total("garten", expect="invalid_body") == "/fields"
+    columns = {"name": {"type": "string"}, "note": {"anyOf": [{"type": "string"}, {"type": "null"}]}}
+    shop.client.call("setSchema", {"schema": {"properties": columns}}, **at, expect=200)
+    assert (total("garten"), total("haus"), total("haus", vector=[1])) == ((1, []), (0, []), (1, []))
+    shop.client.call("createIndex", {"type": "fulltext", "fields": ["name"], "analyzer": "text_de"}, **at)
+    assert (total("garten"), total("haus")) == ((0, []), (1, []))
+    shop.client.call("createIndex", {"type": "fulltext", "fields": ["note"], "analyzer": "text_en"}, **at)
+    assert total("garten", expect="invalid_body") == "/analyzer"
+    assert total("garten", analyzer="text_en") == (1, [])
+
+
+def test_an_empty_result_points_to_likely_mistakes(shop: Asking, products: list[Any]) -> None:
+    (warning,) = search(shop, "mouse", fields={"titel": 1})["warnings"]
+    assert "has a text in 'titel'" in warning["message"]
+    (warning,) = search(shop, "mouse", filter={"tags": "a"})["warnings"]
+    assert "'tags' is an array" in warning["message"]
+    assert search(shop, "zebra", filter=RECENT)["warnings"] == []
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"fields": ["title"]},
+        {"fields": {}},
+        {"fields": {"title": 0}},
+        {"fields": {"title": True}},
+        {"fields": {"a[b]": 1}},
+        {"fields": {"_key": 1}},
+        {"facets": ["a..b"]},
+        {"facets": [f"a{n}" for n in range(17)]},
+        {"analyzer": "identity"},
+        {"vector": [0, 0]},
+        {"vector_field": "a[*]", "vector": [1]},
+        {"filter": {"a": {"$near": 1}}},
+    ],
+)
+def test_a_malformed_member_is_named(shop: Asking, products: list[Any], wrong: dict[str, Any]) -> None:
+    assert search(shop, "mouse", expect="invalid_body", **wrong)["pointer"] == f"/{next(iter(wrong))}"
