@@ -282,6 +282,15 @@ class TermWeight(NamedTuple):
     boost: float
     totals: tuple[int, int, int] | None = None
     """If other nodes have part of the collection: all its documents and tokens, and the documents with the term."""
+    corrects: Sequence[tuple[str, str, Term]] = ()
+    """The attributes, analyzers and terms of other weights, for which this term may be a correction."""
+    correction_factor: float = 1.0
+    """Multiplies the boost if no document of the collection has any of those."""
+
+    def final_boost(self, document_frequency: Callable[[str, str, Term], int]) -> float:
+        """Return the boost in a collection with these statistics."""
+        is_correction = bool(self.corrects) and not any(document_frequency(*one) for one in self.corrects)
+        return self.boost * self.correction_factor if is_correction else self.boost
 
 
 class MatchBonus(NamedTuple):

@@ -226,8 +226,12 @@ class MergedTextIndex:
             if len(rows):
                 local = self.counts(field)
                 documents, tokens, frequency = weight.totals or (local.document_count, local.token_count, len(rows))
-                factor, average = weight.boost * formula.weight(documents, frequency), tokens / documents
+                boost = weight.final_boost(self._document_frequency)
+                factor, average = boost * formula.weight(documents, frequency), tokens / documents
                 yield rows, formula.score(factor, counts.astype(np.float64), lengths.astype(np.float64), average)
+
+    def _document_frequency(self, attribute: str, analyzer: str, term: Term) -> int:
+        return len(self.postings(Field(attribute, analyzer), term).rows)
 
     def _ranked(
         self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TextWeight], mask: SearchMask

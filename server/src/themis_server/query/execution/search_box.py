@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import product
+from math import ceil
 from typing import Annotated, Any, Final, Literal, NoReturn
 
 import msgspec
@@ -30,9 +32,11 @@ _FUZZY_PREFIX_LENGTH: Final = 5
 # The weights beside that of a word's stem. A spelling also matches the wider patterns, and gets their sum.
 _SYNONYM: Final = 0.75
 _SPELLING: Final = 0.1
-_PREFIX: Final = 0.4
-_TYPOS: Final = (0.2, 0.1)
+_PREFIX: Final = 0.25
+_TYPOS: Final = (0.25, 0.1)
 _FUZZY_PREFIX: Final = 0.1
+_CORRECTION: Final = 4.0
+"""A word that no document has is misspelled or incomplete, so its patterns together count about as much as a word."""
 _TIER: Final = 100.0
 """More than BM25 gives for a term of weight 1, with any `k` up to 3."""
 
@@ -132,18 +136,27 @@ class SearchBox:
         required = each if is_all else each[: len(self._phrases)] or [self._any_of(words, attributes)]
         excluded = [NoneOf([self._any_of(self._excluded, attributes)])] if self._excluded else []
 
-        sums: dict[tuple[str, str, Term], float] = {}
-        for attribute, boost in zip(attributes, boosts, strict=True):
-            for analyzer, terms in [variant for word in words for variant in self._variants(word)]:
-                for term, weight in terms.items():
-                    sums[attribute, analyzer, term] = sums.get((attribute, analyzer, term), 0.0) + boost * weight
-        weights: list[TextWeight] = [TermWeight(*key, weight) for key, weight in sums.items()]
-        tier = _TIER * round(sum(sums.values()) + 0.5)
+        term_weights = self._weights(words, list(zip(attributes, boosts, strict=True)))
+        tier = _TIER * ceil(sum([one.boost * one.correction_factor for one in term_weights]) or 1)
+        weights: list[TextWeight] = [*term_weights]
         if not is_all:
             weights.append(MatchBonus(AllOf(each), tier))
         if any(isinstance(term, TermPattern) for word in words for term in word.spellings):
             weights.append(MatchBonus(AllOf([self._any_of([_Word(word.stems)], attributes) for word in words]), tier))
         return TextClause(AllOf([*required, *excluded]), weights)
+
+    def _weights(self, words: Sequence[_Word], boosts: Sequence[tuple[str, float]]) -> list[TermWeight]:
+        found: dict[tuple[str, str, Term], TermWeight] = {}
+        for word, (attribute, boost) in product(words, boosts):
+            known = [(name, self.options.analyzer, stem) for name, _ in boosts for stem in word.stems]
+            for analyzer, terms in self._variants(word):
+                for term, weight in terms.items():
+                    key = attribute, analyzer, term
+                    total = boost * weight + (found[key].boost if key in found else 0)
+                    found[key] = TermWeight(*key, total)
+                    if isinstance(term, TermPattern):
+                        found[key] = found[key]._replace(corrects=known, correction_factor=_CORRECTION)
+        return list(found.values())
 
     def _any_of(self, words: Sequence[_Word], attributes: Sequence[str]) -> TextQuery:
         terms: dict[str, dict[Term, float]] = {}

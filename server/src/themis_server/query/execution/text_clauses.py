@@ -120,13 +120,20 @@ def boosted(weights: Sequence[TextWeight], boost: Any) -> Sequence[TextWeight]:
 
 
 def with_totals(weights: Sequence[TextWeight], statistics_of: Callable[[Field], TermStatistics]) -> list[TextWeight]:
-    """Give the weights of terms their statistics, and drop those of empty fields."""
+    """Give the weights of terms their statistics and final boosts, and drop those of empty fields."""
+    groups = weights_by_field(weights)
+    statistics = {field: statistics_of(field) for field in groups}
+    for field, group in groups.items():
+        statistics[field].load([weight.term for weight in group])
+
+    def frequency(attribute: str, analyzer: str, term: Term) -> int:
+        return statistics[Field(attribute, analyzer)].document_frequency(term)
+
     found: list[TextWeight] = [weight for weight in weights if isinstance(weight, MatchBonus)]
-    for field, group in weights_by_field(weights).items():
-        (counts := statistics_of(field)).load([weight.term for weight in group])
-        for weight in group if counts.document_count else ():
-            frequency = counts.document_frequency(weight.term)
-            found.append(weight._replace(totals=(counts.document_count, counts.token_count, frequency)))
+    for field, counts in statistics.items():
+        for weight in groups[field] if counts.document_count else ():
+            totals = counts.document_count, counts.token_count, counts.document_frequency(weight.term)
+            found.append(TermWeight(*field, weight.term, weight.final_boost(frequency), totals))
     return found
 
 

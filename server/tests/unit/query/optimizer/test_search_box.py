@@ -81,6 +81,15 @@ def test_invalid_arguments_are_errors(text, options, message) -> None:
             search(RANKED, store(PRODUCTS, has_words=has_words), q=text, o=options)
 
 
+def test_a_correction_counts_fully_only_for_an_unknown_word() -> None:
+    documents = {"rare": {"body": "zebra"}, **{f"common{at}": {"body": "grass"} for at in range(3)}}
+    documents |= {f"other{at}": {"body": "hill"} for at in range(6)}
+    for has_words in (False, True):
+        assert search(RANKED, store(documents, has_words=has_words), q="zebar grass ", o={})[0] == "rare"
+        known = store({**documents, "known": {"body": "zebar"}}, has_words=has_words)
+        assert search(RANKED, known, q="zebar grass ", o={})[::4] == ["known", "rare"]
+
+
 def test_a_search_needs_paths_and_takes_its_analyzer() -> None:
     with pytest.raises(QueryError, match="needs paths"):
         search("FOR d IN texts SEARCH MATCH_TEXT(LOWER(d.title), 'a') RETURN d")
