@@ -45,6 +45,7 @@ def series_request(
         zone=wanted.zone,
         memory_bytes_max=memory_bytes_max,
         may_end_early=wanted.may_end_early,
+        bounds=wanted.bounds,
     )
 
 

@@ -19,6 +19,7 @@ from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrde
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
+from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
 
@@ -368,6 +369,8 @@ class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
     """The unit of the times in the result."""
     may_end_early: bool = False
     """Whether only its first pages may be taken."""
+    bounds: tuple[FieldBounds, ...] = ()
+    """Points outside them may be left out."""
 
 
 class SeriesPoints(msgspec.Struct, frozen=True):

@@ -30,7 +30,7 @@ def array_bytes(values: NDArray[Any]) -> int:
 def json_bytes_min(points: Points) -> int:
     """Return a lower bound of the size of points in a response."""
     count = len(points.times)
-    size = count * len("0,") + sum([count - below for below in points.times.searchsorted(_DIGITS).tolist()])
+    size: int = count * len("0,") + sum([count - below for below in points.times.searchsorted(_DIGITS).tolist()])
     for column in points.fields.values():
         size += count * (len("0.0,") if column.values.dtype.kind == "f" else len("0,"))
         if column.values.dtype.hasobject:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import AsyncIterator
 
 import pytest
@@ -88,6 +89,37 @@ async def test_the_first_row_has_the_shape_that_it_has_in_the_array(
 
     assert (rows, len(requests)) == (expected[:1], 1)
     assert (await run(node, f"FOR p IN POINTS(cpu{arguments}) RETURN p"))[0] == expected
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "p.n > 17",
+        "2 >= p.n AND p.host_1 != 'b'",
+        "p.n == 9007199254740993",
+        "p.n < 0 FILTER p.x < 1.5",
+        "p.x <= 1",
+        "p.x > 'a'",
+        "p.time > 1 AND p.n < 2",
+    ],
+)
+async def test_a_filter_finds_in_a_loop_what_it_finds_in_the_array(node: SeriesNode, condition: str) -> None:
+    await node.write("cpu", {"host": "d"}, [1, 2, 3, 4], n=[5, 2**53 + 1, None, -1], x=[1.0, None, math.inf, 1.0])
+    await node.write("cpu", {"host": "e"}, [1, 2], n=["text", "more"], x=["b", None])
+    await node.write("cpu", {"host": "f"}, [1], n=[5], host=[1])
+    (expected,) = (await run(node, f"RETURN POINTS(cpu)[* FILTER {_in_array(condition)}]"))[0]
+
+    assert (await run(node, f"FOR p IN POINTS(cpu) FILTER {condition} RETURN p"))[0] == expected != []
+
+
+def _in_array(condition: str) -> str:
+    return condition.replace("p.", "CURRENT.").replace("FILTER", "AND")
+
+
+async def test_a_filter_on_numbers_keeps_other_points_from_the_worker(node: SeriesNode) -> None:
+    rows, requests = await run(node, "FOR p IN POINTS(cpu) FILTER p.n > 18 RETURN p.n")
+    assert rows == [19] * 3
+    assert len(requests) < len((await run(node, "FOR p IN POINTS(cpu) FILTER p.n + 0 > 18 RETURN p.n"))[1]) / 2
 
 
 async def test_a_limit_looks_ahead_only_as_far_as_an_array_could_reach(

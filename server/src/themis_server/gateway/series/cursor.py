@@ -19,6 +19,7 @@ from themis_server.gateway.routing.rerouting import ATTEMPTS_MAX, has_moved, rep
 from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.reader import memory_errors
 from themis_server.gateway.series.source import PointSource
+from themis_server.timeseries.bounds import FieldBounds, may_match
 from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.points import Column, Points, Series
@@ -36,9 +37,16 @@ class PointCursor:
     """The pages of a result. A series may continue on the next page; equal results have equal pages."""
 
     def __init__(
-        self, portions: AsyncIterator[Sequence[Series]], memory_bytes_max: int, *, may_end_early: bool
+        self,
+        portions: AsyncIterator[Sequence[Series]],
+        memory_bytes_max: int,
+        bounds: Sequence[FieldBounds],
+        *,
+        may_end_early: bool,
     ) -> None:
         self._portions = portions
+        self._bounds = bounds
+        self._last_tags: object = None
         self._memory_bytes_max = memory_bytes_max
         self._pages: deque[list[Series]] = deque([[]])
         """The last is being filled."""
@@ -79,9 +87,17 @@ class PointCursor:
         await self.fill()
         return self._pages.popleft()
 
+    def _within_bounds(self, series: Series) -> Series:
+        keep = may_match(series.points, self._bounds)
+        keep[0] |= series.tags is not self._last_tags  # the names of every series shape the rows of the others
+        self._last_tags = series.tags
+        return Series(series.tags, take_points(series.points, keep))
+
     def _append(self, portion: Sequence[Series]) -> None:
-        for series in portion:
+        for series in map(self._within_bounds, portion) if self._bounds else portion:
             count, taken = len(series.points.times), 0
+            if not count:
+                continue
             point_bytes = points_bytes(series.points) // count
             while taken < count:
                 end = min(taken + max(self._room_bytes // point_bytes, 1), count)

@@ -21,6 +21,7 @@ from themis_server.gateway.series.range_extension import surrounding
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.source import PointSource
 from themis_server.timeseries import aggregates
+from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.grids import InvalidWindow, parse_window_size, parse_zone
 from themis_server.timeseries.lookback import range_extensions
@@ -55,6 +56,8 @@ class SeriesRequest:
     """None: the node's default."""
     may_end_early: bool = False
     """Whether the reader of a cursor may need only its first pages."""
+    bounds: tuple[FieldBounds, ...] = ()
+    """A cursor may leave out the points outside them."""
     requires_numbers: bool = True
     """Whether it is an error if the aggregates need numbers and no field has any; else the result is empty."""
 
@@ -123,7 +126,7 @@ async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: Point
     times, fields = (request.start, request.end), request.fields
     names = FieldNames(source, times, fields, is_bounded=request.may_end_early)
     portions = windows() if query.functions else raw_portions(source, times, fields, names)
-    cursor = PointCursor(portions, source.memory_bytes_max, may_end_early=request.may_end_early)
+    cursor = PointCursor(portions, source.memory_bytes_max, request.bounds, may_end_early=request.may_end_early)
     await cursor.fill()  # until a page is taken, the read can start over
     if cursor.has_several_pages:
         cursor.announce(await names.ambiguous(cursor.read_ahead, is_all=bool(query.functions) or cursor.is_read))

@@ -25,6 +25,7 @@ from themis_server.query.codegen.joins import (
     is_enforced,
     key_equalities,
 )
+from themis_server.query.codegen.loop_filters import leading_comparisons
 from themis_server.query.codegen.modifications import emit_modify, emit_track_source
 from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.codegen.read_ahead import emit_read_ahead
@@ -493,7 +494,8 @@ class BlockWriter:
         if isinstance(source, Subplan):
             return write.rows(source)
         consumer = next((one for one in self.later_steps() if isinstance(one, Limit | Sort | Collect | Modify)), None)
-        return write.loop_source(source, step.at, may_end_early=isinstance(consumer, Limit))
+        comparisons = leading_comparisons(step.variable, self.later_steps())
+        return write.loop_source(source, step.at, comparisons, may_end_early=isinstance(consumer, Limit))
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

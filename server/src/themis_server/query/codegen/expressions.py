@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
@@ -315,11 +315,15 @@ class ExpressionWriter:
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
         return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
 
-    def loop_source(self, node: Node, at: int, *, may_end_early: bool) -> str:
-        """Return the Python expression that iterates over an array. See `Function.iterate` for `may_end_early`."""
+    def loop_source(
+        self, node: Node, at: int, comparisons: Iterable[tuple[str, str, Node]], *, may_end_early: bool
+    ) -> str:
+        """Return the Python expression that iterates over an array. See `Function.iterate` for the hints."""
         if isinstance(node, Call) and (iterate := FUNCTIONS[node.name].iterate) is not None:
             arguments = self._arguments(node, [self.value(argument) for argument in node.arguments])
-            return f"({self.constant(iterate)}(run, {may_end_early}, {arguments}) or require_array(run, None, {at}))"
+            known = [f"({self.constant(name)}, {operator!r}, {self.value(one)})" for name, operator, one in comparisons]
+            hints = f"{may_end_early}, [{', '.join(known)}]"
+            return f"({self.constant(iterate)}(run, {hints}, {arguments}) or require_array(run, None, {at}))"
         return f"require_array(run, {self.value(node)}, {at})"
 
     def _checks_arguments(self, call: Call) -> bool:

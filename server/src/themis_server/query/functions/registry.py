@@ -38,7 +38,8 @@ class Function(NamedTuple):
     iterate: Callable[..., Iterator[Any] | None] | None = None
     """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null.
 
-    After the run, it is told whether a LIMIT may end the loop early.
+    After the run, it is told whether a LIMIT may end the loop early, and comparisons (attribute, operator, value)
+    without which the loop discards an element.
     """
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, count, repeat
 from typing import Any, Final, TypeAlias
@@ -14,6 +15,7 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import SeriesPoints, SeriesQuery
 from themis_server.storage import exact_json
+from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
 
@@ -30,13 +32,24 @@ class _Windows(msgspec.Struct, forbid_unknown_fields=True):
     unit: Unit = "ms"
 
 
+_FLOAT_MAX: Final = sys.float_info.max
 _TAGS: Final = dict[str, str | tuple[str, ...]]
 _Page: TypeAlias = Sequence[SeriesPoints]
 
 
-def _iterate_points(run: Run, may_end_early: bool, *arguments: Any) -> Iterator[dict[str, Any]] | None:
-    pages = _pages(run, may_end_early, *arguments)
+def _iterate_points(
+    run: Run, may_end_early: bool, comparisons: Sequence[tuple[str, str, Any]], *arguments: Any
+) -> Iterator[dict[str, Any]] | None:
+    # Under a LIMIT, filling a page with matches could read far beyond the last one that is needed.
+    pages = _pages(run, may_end_early, () if may_end_early else tuple(_bounds(comparisons)), *arguments)
     return None if pages is None else _loop_rows(run, pages)
+
+
+def _bounds(comparisons: Sequence[tuple[str, str, Any]]) -> Iterator[FieldBounds]:
+    for name, operator, value in comparisons:
+        if name != "time" and operator != "!=" and value.__class__ in (int, float) and abs(value) <= _FLOAT_MAX:
+            low = -_FLOAT_MAX if "<" in operator else float(value)
+            yield FieldBounds(name, low, _FLOAT_MAX if ">" in operator else float(value))
 
 
 def _loop_rows(run: Run, pages: Iterator[_Page]) -> Iterator[dict[str, Any]]:
@@ -55,7 +68,7 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
     the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
     suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
     """
-    if (pages := _pages(run, False, collection, start, end, tags, windows)) is None:
+    if (pages := _pages(run, False, (), collection, start, end, tags, windows)) is None:
         return None
     builder, found = _RowBuilder(run), list(chain.from_iterable(pages))
     builder.add_names(found)
@@ -65,6 +78,7 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
 def _pages(
     run: Run,
     may_end_early: bool,
+    bounds: tuple[FieldBounds, ...],
     collection: Any,
     start: Any = None,
     end: Any = None,
@@ -98,6 +112,7 @@ def _pages(
         options.zone,
         options.unit,
         may_end_early,
+        bounds,
     )
     return run.store.points(found, request)
 
