@@ -628,7 +628,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: search
-      x-themis-errors: [$every, $path, $body, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, integer_out_of_range, query_invalid, query_failed, query_limit, query_stopped, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, integer_out_of_range, query_failed, query_limit, query_stopped, too_many_requests, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Session'
       requestBody:

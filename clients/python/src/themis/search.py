@@ -147,7 +147,7 @@ def search_documents(
     members = {name: as_builtin(one) for name, one in options.items() if name not in ReadSettings.__optional_keys__}
     facets, fields = _paths(members.get("facets")), members.get("fields")
     if fields is not None and not isinstance(fields, Mapping):
-        members["fields"] = fields = dict.fromkeys(_paths(fields), 1)
+        members["fields"] = dict.fromkeys(_paths(fields), 1)
     stored = codec.fields.paths
     members |= {"facets": stored(facets), "vector_field": stored(members.get("vector_field"))}
     try:
@@ -158,7 +158,7 @@ def search_documents(
     for warning in found.warnings:
         warn_caller(QueryWarning(warning.code, warning.message))
     names = {field.stored_name: field.name for field in declared_fields(codec.kind)}
-    names |= {stored(path): path for path in fields or ()}
+    names |= {stored(path): path for path in _paths(members.get("fields"))}
     float_hook = codec.reading(documents.core).float_hook
     hits = [
         SearchHit(

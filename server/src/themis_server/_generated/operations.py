@@ -861,7 +861,6 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "integer_out_of_range",
             "json_too_deep",
             "duplicate_key",
-            "query_invalid",
             "query_failed",
             "query_limit",
             "unauthenticated",

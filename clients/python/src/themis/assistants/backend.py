@@ -73,8 +73,6 @@ class ToolBackend:
 
     def search(self, collection: str, query: str, options: Mapping[str, Any], namespace: str | None) -> dict[str, Any]:
         """Search a collection and return as many hits as fit in a result. Raises ThemisError."""
-        if isinstance(fields := options["fields"], list):
-            options = {**options, "fields": dict.fromkeys(fields, 1)}
         client = self._client_for(namespace)
         found = client.search(collection, query, highlight=True, array_matching="elements", **options)
         hits = [

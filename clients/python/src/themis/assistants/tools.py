@@ -74,7 +74,8 @@ def create_server(backend: ToolBackend) -> MCPServer[Any]:
         namespace: _Namespace = None,
     ) -> str:
         """Find documents by words, best first, tolerating typos. Returns their total and the matching passages."""
-        options = {"fields": fields, "filter": filter, "facets": facets, "limit": limit, "offset": offset}
+        weights = dict.fromkeys(fields, 1) if isinstance(fields, list) else fields
+        options = {"fields": weights, "filter": filter, "facets": facets, "limit": limit, "offset": offset}
         return await _call_tool(backend.search, collection, query, options, namespace)
 
     return mcp_server

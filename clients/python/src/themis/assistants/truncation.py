@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any, Final
+from collections.abc import Iterable, Sequence
+from typing import Any, Final, cast
 
 import msgspec
 
@@ -43,10 +43,11 @@ def truncate_rows(
 def abridge(value: Any) -> Any:
     """Return a value with long texts and arrays, such as embeddings, cut short. Each cut says what it leaves out."""
     if isinstance(value, dict):
-        return {name: abridge(member) for name, member in value.items()}
+        return {name: abridge(member) for name, member in cast("dict[str, Any]", value).items()}
     if isinstance(value, list):
-        rest = [f"... ({len(value):,} elements)"] if len(value) > _ELEMENTS_MAX else []
-        return [*map(abridge, value[:_ELEMENTS_MAX]), *rest]
+        elements = cast("Sequence[Any]", value)
+        rest = [f"... ({len(elements):,} elements)"] if len(elements) > _ELEMENTS_MAX else []
+        return [*map(abridge, elements[:_ELEMENTS_MAX]), *rest]
     if isinstance(value, str) and len(value) > _TEXT_CHARS_MAX:
         return f"{value[:_TEXT_CHARS_MAX]}... ({len(value):,} characters)"
     return value
