@@ -1,10 +1,11 @@
-"""The demo's multi-model query and the two extra collections it needs.
+"""The demo's multi-model query and the three extra collections it needs.
 
     places        model vector: what 101 airports are good for, in words and as embeddings
+    wishes        model vector: what the demo asks for, in the same form
     connections   model graph: one edge for each pair of airports that flights connect, made of the flights in AQL
 
 `places.csv` has the texts, written by a language model, and their embeddings by all-MiniLM-L6-v2, a byte for each
-number. Its last line is what the demo asks for.
+number. Its last line is the wish.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from base64 import b64decode
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from themis import AsyncThemisClient
 from themis.errors import AlreadyExists
@@ -24,18 +25,17 @@ from tools.demo.load import MUST_NOT_EXIST, count_new
 _FILE: Final = Path(__file__).with_name("places.csv")
 _BYTE_MAX: Final = 127
 
-WORDS: Final = "Where can I ski near Denver, and how cold was it in New York when the first plane left for there?"
+WORDS: Final = "Where can I fly nonstop from Newark for skiing in the mountains, by its words and by its meaning?"
 QUERY: Final = """\
-FOR start IN airports
-  FILTER start.faa == "JFK"
-  FOR a, way IN 1..3 ANY start connections OPTIONS {order: "bfs", uniqueVertices: "global"}
-    FILTER a != null && DISTANCE(a.lat, a.lon, 39.7, -105) < 500000
-    LET place = DOCUMENT("places", a.faa)
-    SORT COSINE_SIMILARITY(place.embedding, @skiing) DESC
-    LIMIT 3
-    LET airline = FIRST(FOR l IN airlines FILTER l.carrier == way.carrier RETURN l.name)
-    LET sky = FIRST(FOR w IN weather FILTER w.origin == way.origin && w.time_hour == way.first RETURN w)
-    RETURN {to: a.faa, why: place.about, airline, celsius: ROUND((sky.temp - 32) / 1.8)}"""
+LET wish = DOCUMENT("wishes/skiing")
+LET nonstop = (FOR home IN airports FILTER home.faa == "EWR" FOR a IN OUTBOUND home connections RETURN a.faa)
+LET by_words = (FOR p IN places SEARCH MATCH_TEXT(p.about, wish.about) FILTER p._key IN nonstop
+                  SORT BM25(p) DESC LIMIT 10 RETURN p._id)
+LET by_meaning = (FOR p IN places FILTER p._key IN nonstop
+                    SORT COSINE_SIMILARITY(p.embedding, wish.embedding) DESC LIMIT 10 RETURN p._id)
+FOR hit IN RANK_FUSION([by_words, by_meaning])
+  LIMIT 3
+  RETURN KEEP(DOCUMENT(hit.value), "_key", "about")"""
 _CONNECT: Final = """
 FOR f IN flights
   COLLECT from = f._from, to = f._to, origin = f.origin, dest = f.dest
@@ -62,16 +62,11 @@ def places() -> Iterator[Place]:
 
 
 async def prepare(db: AsyncThemisClient) -> None:
-    """Create the two collections, keeping existing data."""
+    """Create the three collections, keeping existing data."""
     with suppress(AlreadyExists):
         await db.create_collection("connections", "graph")
-    *known, _ = places()
-    rows = [(one.airport, {"about": one.about, "embedding": one.embedding}, MUST_NOT_EXIST) for one in known]
-    count_new(await db.batch_put("vector", "places", rows))
+    *known, wish = places()
+    for collection, named in (("places", {one.airport: one for one in known}), ("wishes", {"skiing": wish})):
+        rows = [(key, {"about": one.about, "embedding": one.embedding}, MUST_NOT_EXIST) for key, one in named.items()]
+        count_new(await db.batch_put("vector", collection, rows))
     await db.query(_CONNECT)
-
-
-def asked() -> dict[str, Any]:
-    """Return the query's bind parameters."""
-    *_, wanted = places()
-    return {"skiing": wanted.embedding}

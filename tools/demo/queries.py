@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import AsyncIterator
 from textwrap import shorten
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from themis import AsyncThemisClient
 from themis.shell.layout import Screen, as_table
@@ -60,10 +60,10 @@ FOR w IN weather
 async def answers(db: AsyncThemisClient) -> AsyncIterator[str]:
     """Ask them one after the other; each comes with its query, the rows and how long it took."""
     for question in QUESTIONS:
-        yield await _answer(db, question, {})
+        yield await _answer(db, question)
     await multi_model.prepare(db)
-    yield await _answer(db, SampleQuery(multi_model.WORDS, multi_model.QUERY), multi_model.asked())
-    plan = await db.explain(multi_model.QUERY, multi_model.asked())
+    yield await _answer(db, SampleQuery(multi_model.WORDS, multi_model.QUERY))
+    plan = await db.explain(multi_model.QUERY)
     steps = [(_INDENT * (step.depth + 1), f"{step.operation} {step.text}", step.note) for step in plan.steps]
     lines = [
         f"{indent + shorten(what, _STEP_WIDTH - len(indent), placeholder=' …'):<{_STEP_WIDTH}}  {how}"
@@ -72,9 +72,9 @@ async def answers(db: AsyncThemisClient) -> AsyncIterator[str]:
     yield "\n".join(["Its plan:", "", *map(str.rstrip, lines)])
 
 
-async def _answer(db: AsyncThemisClient, question: SampleQuery, params: dict[str, Any]) -> str:
+async def _answer(db: AsyncThemisClient, question: SampleQuery) -> str:
     begun = time.monotonic()
-    rows = await db.query(question.query, params)
+    rows = await db.query(question.query)
     took = seconds(time.monotonic() - begun)
     lines = [*question.query.split("\n"), "", *as_table(rows, _SCREEN, 1).lines]
     return "\n".join([f"{question.words} ({took})", "", *(f"{_INDENT}{line}".rstrip() for line in lines)])

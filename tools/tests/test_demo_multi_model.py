@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 
+from tools import tree
 from tools.demo import multi_model
 from tools.demo.entities import airport_codes
 
@@ -22,3 +23,7 @@ def test_places_are_airports_and_what_is_asked_for_is_near_what_speaks_of_it() -
     assert [place.airport for place in best if " ski" in f" {place.about.lower()}"][:6] == [
         place.airport for place in best[:6]
     ]
+
+
+def test_the_readme_shows_the_query_that_the_demo_runs() -> None:
+    assert f"```aql\n{multi_model.QUERY}\n```" in (tree.ROOT / "README.md").read_text(encoding="utf-8")
