@@ -44,6 +44,8 @@ def main(arguments: Sequence[str]) -> int:
         parser.error(f"unknown scenario {', '.join(unknown)}; choose from {', '.join((*SCENARIOS, *GROUPS))}")
     if options.only and set(names) - {"application", *GROUPS["models"]}:
         parser.error("--only applies only to application and models")
+    if options.long and not {"models-search", "models-series"} & set(names):
+        parser.error("--long applies only to models-search and models-series")
     if (options.server or options.release) and set(names) - set(_OTHER_BUILDS):
         parser.error(f"--server and --release apply only to {', '.join(_OTHER_BUILDS)}")
     if options.release:
@@ -87,6 +89,7 @@ def _parser() -> argparse.ArgumentParser:
         default=["published"],
     )
     parser.add_argument("--quick", action="store_true", help="run short rounds; results stay in .cache/bench")
+    parser.add_argument("--long", action="store_true", help="run `models-search` and `models-series` on more data")
     parser.add_argument("--encrypted", action="store_true", help="encrypt all nodes; results stay in .cache/bench")
     parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
     parser.add_argument(
@@ -140,6 +143,7 @@ def _run(name: str, options: argparse.Namespace, scratch_root: Path, code: Measu
         options.megabytes or (_MEGABYTES_QUICK if quick else _MEGABYTES),
         options.nodes or 1,
         not options.no_baseline,
+        options.long,
     )
     machine = examine(scratch_root)
     begun_at, begun_s = datetime.datetime.now(datetime.UTC), time.monotonic()

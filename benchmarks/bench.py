@@ -39,6 +39,8 @@ class Bench:
     """On how many nodes."""
     has_baseline: bool = True
     """Whether it repeats its steps in PostgreSQL."""
+    is_long: bool = False
+    """Whether `models-search` and `models-series` have five times the data."""
 
     def selects(self, name: str) -> bool:
         """Whether `only` matches a name."""

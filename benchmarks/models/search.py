@@ -22,7 +22,7 @@ _INPUTS: Final = 8
 _YEAR: Final = 2020
 _BEST: Final = "SORT BM25(d) DESC LIMIT 10 RETURN d.n"
 _FULL_SIZE: Final = 100_000
-"""With this `Bench.stored`, all entries are used."""
+"""With this `Bench.stored`, a long run has all entries."""
 
 
 def _any_word(path: str = "d.body", text: str = "@text") -> str:
@@ -33,8 +33,8 @@ _SEARCH: Final = f"FOR d IN entries SEARCH {_any_word()}"
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Measure the tasks on all of WordNet."""
-    entries = list(dictionaries.synsets())[:: max(_FULL_SIZE // bench.stored, 1)]
+    """Measure the tasks on a fifth of WordNet, or on all."""
+    entries = list(dictionaries.synsets())[:: max(_FULL_SIZE // bench.stored, 1) * (1 if bench.is_long else 5)]
     rows = [_row(number, entry) for number, entry in enumerate(entries)]
     with tasks.Peers(bench) as peers, tasks.node(bench) as node:
         peer = peers.start(tantivy.NAME, tantivy.indexed(bench.programs, rows))

@@ -36,8 +36,9 @@ Ask = Callable[[str, int, int, int, Callable[[list[RangeSeries]], Any]], PeerCal
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Measure the tasks on 50 hosts for a month, and on 50,000 short series."""
-    hosts, meters = max(bench.stored // 2000, CENTERS), bench.stored // 2
+    """Measure the tasks on 10 hosts for a month and 10,000 short series, or on five times as many."""
+    meters = bench.stored // (2 if bench.is_long else 10)
+    hosts = max(meters // 1000, CENTERS)
     usage = np.array([readings.usage(host) for host in range(hosts)])
     sent = np.random.default_rng(1).integers(0, 100, (hosts, 2 * PER_DAY)).cumsum(axis=1).astype(np.float64)
     with tasks.Peers(bench) as peers, tasks.node(bench) as node:
