@@ -225,12 +225,9 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         """Return the number of matching documents."""
         return self._run_by_filter(lambda documents: documents.count(filter))
 
-    def search(self, query: str = "", **options: Any) -> NoReturn:
+    def search(self, query: str = "", **options: Any) -> None:
         """Raise ConfigurationError: in a transaction, a search is a query."""
-        raise ConfigurationError(
-            "search does not run in a transaction: call it on the database's collection, "
-            "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query"
-        )
+        self._run_by_filter(_refuse_search)
 
     def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
         """Update the documents that match a filter, and return their number."""
@@ -242,3 +239,10 @@ class TransactionDocumentCollection(Generic[DocumentT]):
 
     def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
         return self._run_statement(self._attempt.by_filter(self._collection, self._codec, operation, writes=writes))
+
+
+def _refuse_search(_: DocumentQueries) -> NoReturn:
+    raise ConfigurationError(
+        "search does not run in a transaction: call it on the database's collection, "
+        "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query"
+    )
