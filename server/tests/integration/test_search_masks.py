@@ -102,3 +102,20 @@ def test_a_ranking_after_a_write_sees_it_and_warns_of_its_scan(db, search):
     assert rows == [-7]
     assert ["a search scans 'articles'" in str(warning) for warning in rows.warnings] == [True]
     assert not db.run_script(f"LET found = ({search}); {insert}; REMOVE 'own' IN articles; RETURN found").warnings
+
+
+@pytest.mark.parametrize("search", [f"{MATCHES} {{}} {BEST}", f"FOR a IN articles {{}} {NEAREST}"])
+def test_a_transaction_uses_the_mask_until_it_writes_and_then_warns_of_its_scan(db, search):
+    text = search.format("FILTER a.meta.owner == 50")
+    expected = scanned(db, text)
+    db.query(text)
+    own = {"n": -8, "body": "fox " * 50, "meta": {"owner": 50, "v": [1, 2, 3]}}
+    with db.transaction() as transaction:
+        for rows in (db.run_script(text), transaction.query(text)):
+            assert (rows, list(rows.warnings)) == (expected, [])
+            assert 0 < read(rows) < 150
+        transaction.query("INSERT MERGE(@own, {_key: 'own'}) INTO articles", own=own)
+        rows = transaction.query(text)
+        transaction.query("REMOVE 'own' IN articles")
+    assert rows[0] == -8
+    assert ["search before writing, or after the commit" in str(warning) for warning in rows.warnings] == [True]

@@ -324,6 +324,8 @@ class SearchFilter(NamedTuple):
     """If set, the only ones that can pass. Fetching them is an alternative, so no index is built for such a search."""
     splits_ties: bool = False
     """Whether the first of entities with equal scores win, so that a ranking may deliver those in several batches."""
+    limit: int = 0
+    """How many of the best entities the caller expects to need."""
 
     @property
     def names(self) -> tuple[str, ...]:

@@ -222,14 +222,17 @@ class _Execution:
         request, channel = self._command, self._channel
         self._spill = spill
         self._memory.reset_peak()
+        # Scripts and transactions use no caches, but the row masks of their searches need column files.
+        has_columns = request.use_cache or request.is_script or request.validates_reads
         store = NodeStore(
             channel,
             request.namespace,
             request.shards,
             # The files show the present, and all derived files are read through them.
             lambda: None if request.is_snapshot else self._snapshots.snapshot(channel, limit),
-            ColumnProvider(self._local.columns, channel, limit) if request.use_cache else None,
+            ColumnProvider(self._local.columns, channel, limit) if has_columns else None,
             SearchIndexProvider(self._local.indexes, channel, limit),
+            scans_columns=request.use_cache,
             slot=request.slot,
             reads_one_state=request.reads_one_state,
             fragment_count=request.fragment_count,

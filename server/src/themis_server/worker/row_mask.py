@@ -16,6 +16,8 @@ T = TypeVar("T")
 
 _UNTESTED_MAX: Final = 64
 """A search that ends within so many documents needs no column file."""
+_UNTESTED_SHARE_MAX: Final = 16
+"""The same for a search that many nodes share."""
 
 FindColumns = Callable[[tuple[str, ...]], MergedColumns | None]
 """Returns the columns of some attribute paths; None if there is no file."""
@@ -24,11 +26,13 @@ FindColumns = Callable[[tuple[str, ...]], MergedColumns | None]
 class SearchMask:
     """Keys restrict the rows before they are ranked. Predicates are tested on column files, page by page."""
 
-    def __init__(self, where: SearchFilter, find_columns: FindColumns = lambda _: None) -> None:
+    def __init__(
+        self, where: SearchFilter, find_columns: FindColumns = lambda _: None, *, is_shared: bool = False
+    ) -> None:
         self._where = where
         self.splits_ties = where.splits_ties
         self._find_columns = find_columns
-        self._untested_left = _UNTESTED_MAX
+        self._untested_left = _UNTESTED_SHARE_MAX if is_shared else _UNTESTED_MAX
         self._test: Callable[[Keys], Keys] | None = None
 
     @property

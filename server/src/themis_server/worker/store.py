@@ -87,6 +87,7 @@ class NodeStore:
         columns: ColumnProvider | None = None,
         indexes: SearchIndexProvider | None = None,
         *,
+        scans_columns: bool = True,
         slot: int | None = None,
         reads_one_state: bool = False,
         fragment_count: int = 1,
@@ -104,6 +105,7 @@ class NodeStore:
             open_snapshot: returns a snapshot of the local shards, or None if none is readable.
             columns: provides column files; None disables them.
             indexes: provides vector and full-text indexes; None disables them.
+            scans_columns: whether column files also replace scans, and do not only serve searches.
             slot: that of the collections in `shards`; None if they are hashed.
             reads_one_state: whether all reads must see the same state.
             fragment_count: the number of nodes on which the query's fragments would run.
@@ -126,7 +128,8 @@ class NodeStore:
         self.has_all_data = has_all_data
         self._channel = channel
         self.view = QueryView(channel, shards, slot, open_snapshot, reads_one_state=reads_one_state)
-        self._columns = columns
+        self._search_columns = columns
+        self._columns = columns if scans_columns else None
         self._indexes = indexes
         self._text_indexes: dict[int, tuple[tuple[str, ...], MergedTextIndex]] = {}
         self._scanned_attributes: dict[int, Sequence[str]] = {}
@@ -352,7 +355,7 @@ class NodeStore:
         if query.predicates and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
             columns = find_columns(where.names)
             passing = None if columns is None else columns.prefilter(query.predicates)
-        mask = SearchMask(where, find_columns)
+        mask = SearchMask(where, find_columns, is_shared=not self.has_all_data)
         return NeighborSearch(mask.restricted(parts), passing).pages(query, snapshot, mask)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
@@ -371,7 +374,9 @@ class NodeStore:
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
         found = self._text_index(collection, fields_of(query, *weights), where.names, may_build=where.uuids is None)
-        return None if found is None else found[0].pages(query, formula, weights, SearchMask(where, found[1]))
+        if found is None:
+            return None
+        return found[0].pages(query, formula, weights, SearchMask(where, found[1], is_shared=not self.has_all_data))
 
     def fulltext_columns(
         self, collection: Collection, query: TextQuery, names: Sequence[str]
@@ -408,15 +413,15 @@ class NodeStore:
             return None
         if may_build and not self.view.is_open:
             self._indexes.watch(kind, collection.id, names)
-        if self._columns is not None:
-            self._columns.request(collection.id, columns)
+        if self._search_columns is not None:
+            self._search_columns.request(collection.id, columns)
         if (snapshot := self._complete_snapshot(collection)) is None:
             return None
         if (parts := self._indexes.find(kind, collection.id, names, snapshot, may_build=may_build)) is None:
             return None
-        if self._columns is None:
+        if self._search_columns is None:
             return parts, snapshot, lambda _: None
-        return parts, snapshot, partial(self._columns.find_for_search, collection.id, snapshot)
+        return parts, snapshot, partial(self._search_columns.find_for_search, collection.id, snapshot)
 
     def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:
         """Run probes in one round."""

@@ -77,7 +77,7 @@ def ranked_fulltext_scan(
     factors = [scoring.k, *[abs(weight.boost) for weight in term_weights]]
     if not 0 <= scoring.b <= 1 or not all(0 <= factor <= FACTOR_MAX for factor in factors):
         return None  # a score could be non-finite, and the ranking would omit it
-    where = where._replace(splits_ties=splits_ties)
+    where = where._replace(splits_ties=splits_ties, limit=demand.rows)
     pages = loop.run.store.fulltext_search(loop.collection, condition, scoring, term_weights, where)
     return None if pages is None else loop.rows(pages, demand)
 

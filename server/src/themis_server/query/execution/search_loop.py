@@ -18,6 +18,8 @@ from themis_server.storage.pages import Pair, paged
 _LOCAL_COST: Final = 64
 _REMOTE_COST: Final = 1000
 """What starting a search costs, in documents read: on this node, or on all."""
+_FETCHED_KEYS_MAX: Final = 200
+"""A loop's first search is cheap enough for any longer list of keys."""
 _NO_KEYS: Final = object()
 
 
@@ -32,13 +34,15 @@ class SearchLoop:
         self._is_joined = is_joined
         self._cost = _REMOTE_COST if run.scatter is not None and run.scatter.fragment_count > 1 else _LOCAL_COST
         self._searches = self._documents = 0
+        self._fetched_max = min(self._cost, _FETCHED_KEYS_MAX)
 
     def start(self, predicates: Sequence[tuple[str, Predicate]], keys: Any = _NO_KEYS) -> SearchFilter | None:
         """Return the filter of the next search; None if the alternative is cheaper, which for `keys` is a lookup."""
         if not self.collection.id:
             return None
         if keys is not _NO_KEYS:
-            is_long = keys.__class__ is list and len(keys) > self._cost
+            is_long = keys.__class__ is list and len(keys) > self._fetched_max
+            self._fetched_max = self._cost
             return SearchFilter(predicates, uuids_of(keys)) if is_long else None
         if self._searches:
             run, collection = self.run, self.collection

@@ -30,6 +30,7 @@ from themis_server.query.planner.steps import (
     Sort,
     Step,
     Subplan,
+    Unnest,
     Variable,
 )
 from themis_server.query.planner.variables import VariableAllocator
@@ -79,10 +80,10 @@ def split_plan(block: Block) -> Block:
     while isinstance(steps[at], Filter | Compute) and _is_local(steps[at]):
         at += 1
     allocator = VariableAllocator(block)
-    following = steps[at]
-    if isinstance(following, Collect) and following.into is None and _is_local(following):
-        return _split_aggregation(block, steps[:at], following, steps[at + 1 :], allocator)
-    pushed = steps[:at]
+    end = at if isinstance(steps[0], Scan) and steps[0].fulltext is None else _end_of_facet_loops(steps, at)
+    if isinstance(collect := steps[end], Collect) and collect.into is None and _is_local(collect):
+        return _split_aggregation(block, steps[:end], collect, steps[end + 1 :], allocator)
+    pushed, following = steps[:at], steps[at]
     if isinstance(following, Sort) and following.limit is not None and _is_local(following):
         pushed = (*pushed, following, Limit(offset=0, count=following.limit))
     elif isinstance(following, Limit) and following.count is not None and not following.full_count:
@@ -90,6 +91,13 @@ def split_plan(block: Block) -> Block:
     elif isinstance(within, IndexRange) and within.limit:  # only later steps can tell the scan when to stop
         return block
     return _split_rows(block, pushed, steps[at:], allocator)
+
+
+def _end_of_facet_loops(steps: tuple[Step, ...], at: int) -> int:
+    """Skip loops over arrays: a search reads column files instead of documents only if its fragment aggregates."""
+    while isinstance(steps[at], Filter | Compute | Unnest) and _is_local(steps[at]):
+        at += 1
+    return at
 
 
 def is_ranked(block: Block, *, can_stream: bool) -> bool:
