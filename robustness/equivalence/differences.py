@@ -32,6 +32,7 @@ class Difference(NamedTuple):
     aspect: Aspect
     form: Form
     detail: str
+    is_in_cluster: bool = False
 
     @property
     def reason(self) -> str:
@@ -51,11 +52,13 @@ class Justification(NamedTuple):
     families: str
     rewrites: tuple[str, ...] = ()
     """Empty: all."""
+    needs_cluster: bool = False
 
     def covers(self, difference: Difference) -> bool:
         """Whether it allows a difference."""
         return (
             difference.aspect in self.aspects
+            and (difference.is_in_cluster or not self.needs_cluster)
             and re.fullmatch(self.families, difference.family) is not None
             and (not self.rewrites or any(name in self.rewrites for name in difference.form.rewrites))
         )
@@ -63,6 +66,7 @@ class Justification(NamedTuple):
 
 _VALIDATED: Final = (WRITING_SCRIPT, TRANSACTION)
 _SNAPSHOT: Final = "in a hashed namespace, a read-only script takes a snapshot of all shards, without search indexes"
+_SEARCHES: Final = "indexed_word|nearest|.*_text|text_search|best_.*|masked_.*|facets|similar_enough"
 JUSTIFIED: Final = (
     Justification(
         "only some forms of a geo search use its index",
@@ -94,7 +98,8 @@ JUSTIFIED: Final = (
         (WRITING_SCRIPT,),
     ),
     Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*", (SCRIPT,)),
-    Justification(_SNAPSHOT, ("documents",), "indexed_word|nearest|text_search|best_texts", (SCRIPT,)),
+    Justification(_SNAPSHOT, ("documents",), _SEARCHES, (SCRIPT,), needs_cluster=True),
+    Justification("a commit validates a list of keys one by one", ("documents",), "best_of_keys", _VALIDATED),
     Justification(
         "a document has no revision until its transaction commits", ("acceptance",), "audited_write", (TRANSACTION,)
     ),
@@ -111,7 +116,9 @@ def compare(family: str, form: Form, found: Outcome, original: Outcome) -> Itera
         return
     fewer, more = sorted((found.documents, original.documents))
     if more > _READ_FACTOR * fewer + _READ_SLACK:
-        yield Difference(family, "documents", form, f"{found.documents} instead of {original.documents}")
+        yield Difference(
+            family, "documents", form, f"{found.documents} instead of {original.documents}", found.shards > 0
+        )
     surplus = found.shards - original.shards
     # A transaction reaches the shards that it writes only with its commit.
     if surplus > WRITTEN_SHARDS * (WRITING_SCRIPT in form.rewrites) or (

@@ -33,9 +33,12 @@ class Form(NamedTuple):
     text: str
     params: Mapping[str, Any]
 
-    def request(self) -> Request:
-        """Return the request that runs it. A transaction is not committed."""
-        body = {"query": self.text, "params": self.params, "options": {"cache": False}}
+    def request(self, number: int) -> Request:
+        """Return a request that runs it. A transaction is not committed.
+
+        Its number keeps it out of the result cache. The option `cache` would also disable the row masks of searches.
+        """
+        body = {"query": self.text, "params": self.params, "options": {"max_warning_count": 10 + number % 900}}
         if TRANSACTION in self.rewrites:
             return Request("POST", "/transactions/query", {"statement": body})
         return Request("POST", "/transactions/script" if {SCRIPT, WRITING_SCRIPT} & {*self.rewrites} else AQL, body)

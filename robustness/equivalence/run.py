@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import tempfile
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -62,6 +63,7 @@ class EquivalenceTester:
     def __init__(self, session: Session, nodes: cluster.Nodes) -> None:
         self._nodes = nodes
         self._session = session
+        self._numbers = itertools.count()
         self._filled: dict[str, Collection] = {}
 
     def run(self, seed: int, families: Sequence[str], *, has_outage: bool = False) -> Report:
@@ -110,7 +112,7 @@ class EquivalenceTester:
             yield from differences
 
     def _outcome(self, statement: Statement, form: Form) -> Outcome:
-        response = self._session.retry(form.request())
+        response = self._session.retry(form.request(next(self._numbers)))
         if response.status != HTTPStatus.OK:
             return Outcome(error=shown(response.body))
         page, rows = response.body, response.body["results"]

@@ -20,7 +20,7 @@ from robustness.equivalence.schemas import (
     NumberedCollection,
 )
 from robustness.model_based.builder import Builder
-from robustness.model_based.families import SMALL_FAMILIES, Family
+from robustness.model_based.families import COMPOSED_FAMILIES, SMALL_FAMILIES, Family
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.expressions import Expression
 from robustness.model_based.model.values import Document
@@ -159,7 +159,7 @@ OWN_FAMILIES: Final[Mapping[str, Generator]] = {
 }
 MODEL_FAMILIES: Final[Mapping[str, Generator]] = {
     name: partial(_model_query, family)
-    for name, family in SMALL_FAMILIES.items()
+    for name, family in {**SMALL_FAMILIES, **COMPOSED_FAMILIES}.items()
     if name not in ("batch_get", "vector_search")  # these are not AQL
 }
 FAMILIES: Final = {**OWN_FAMILIES, **MODEL_FAMILIES}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final, NamedTuple
 
-from robustness.model_based import pipelines, queries, searches
+from robustness.model_based import composed_searches, filtered_paths, pipelines, queries, searches
 from robustness.model_based.builder import Builder, Query
 from robustness.model_based.data import ITEMS, LABELS, LARGE, LINKS, NOTES, ROADS, TABLE, VECTORS, Collection
 
@@ -69,7 +69,25 @@ LARGE_FAMILIES: Final[Mapping[str, Family]] = {
     "long_reachable": Family(searches.reachable, (ROADS,)),
     "long_shortest_path": Family(searches.shortest_path, (ROADS,)),
 }
+COMPOSED_FAMILIES: Final[Mapping[str, Family]] = {
+    "filtered_traversal": Family(filtered_paths.filtered_traversal, (LINKS,)),
+    "filtered_reachable": Family(filtered_paths.filtered_reachable, (LINKS,)),
+    "filtered_all_shortest": Family(filtered_paths.filtered_all_shortest, (LINKS,)),
+    "filtered_k_paths": Family(filtered_paths.filtered_k_paths, (LINKS,)),
+    "filtered_k_shortest": Family(filtered_paths.filtered_k_shortest, (LINKS,)),
+    "degrees": Family(filtered_paths.degrees, (LINKS,)),
+    "components": Family(filtered_paths.components, (LINKS,)),
+    "typed_text": Family(composed_searches.typed_text, (ITEMS, NOTES)),
+    "approximate_text": Family(composed_searches.approximate_text, (ITEMS, NOTES)),
+    "facets": Family(composed_searches.facets, (ITEMS,)),
+    "masked_texts": Family(composed_searches.masked_texts, (ITEMS,)),
+    "masked_nearest": Family(composed_searches.masked_nearest, (ITEMS,)),
+    "best_of_keys": Family(composed_searches.best_of_keys, (ITEMS,)),
+    "similar_enough": Family(composed_searches.similar_enough, (ITEMS, NOTES)),
+}
+"""For long runs, and for the equivalence tester."""
 LONG_RUN_FAMILIES: Final[Mapping[str, Family]] = {
+    **COMPOSED_FAMILIES,
     "large_by_index": Family(queries.by_index, (LARGE,)),
     "large_top_by_index": Family(queries.top_by_index, (LARGE,)),
     "long_all_paths": Family(searches.all_paths, (ROADS,)),

@@ -31,6 +31,11 @@ class Graph:
             if direction == "INBOUND" or (direction == "ANY" and source != target):  # A self-loop counts once.
                 self._neighbours[target].append((edge, source))
 
+    def restrict(self, passes: Callable[[Path], bool]) -> None:
+        """Keep only the edges that pass as a path of their own."""
+        for start, steps in self._neighbours.items():
+            steps[:] = [(edge, end) for edge, end in steps if passes(Path((start, end), (edge,)))]
+
     def paths(
         self, start: str, depths: range, *, unique_vertices: bool, prune: Callable[[Path], bool] = lambda _: False
     ) -> Iterator[Path]:

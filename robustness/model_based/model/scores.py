@@ -1,9 +1,10 @@
-"""What searches rank by: vector metrics, distances on the earth, and BM25."""
+"""What searches rank by: vector metrics, distances on the earth, BM25 and edit distances."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
+from itertools import product
 from typing import Any, Final
 
 from robustness.model_based.model.values import is_number
@@ -60,3 +61,13 @@ def bm25(texts: Mapping[str, Any], wanted: Sequence[str]) -> dict[str, float]:
             saturated = count * (_K1 + 1) / (count + _K1 * (1 - _B + _B * len(words) / average))
             scores[key] = scores.get(key, 0) + rarity * saturated
     return scores
+
+
+def edit_distance(one: str, other: str) -> int:
+    """Return the Damerau-Levenshtein distance, in which no letter is edited twice."""
+    table = [list(range(len(other) + 1)), *[[row] + [0] * len(other) for row in range(1, len(one) + 1)]]
+    for i, j in product(range(1, len(one) + 1), range(1, len(other) + 1)):
+        table[i][j] = min(table[i - 1][j] + 1, table[i][j - 1] + 1, table[i - 1][j - 1] + (one[i - 1] != other[j - 1]))
+        if i > 1 and j > 1 and one[i - 2 : i] == other[j - 2 : j][::-1]:
+            table[i][j] = min(table[i][j], table[i - 2][j - 2] + 1)
+    return table[-1][-1]
