@@ -33,6 +33,8 @@ class Difference(NamedTuple):
     form: Form
     detail: str
     is_in_cluster: bool = False
+    is_saving: bool = False
+    """Whether the form reads fewer documents."""
 
     @property
     def reason(self) -> str:
@@ -53,12 +55,14 @@ class Justification(NamedTuple):
     rewrites: tuple[str, ...] = ()
     """Empty: all."""
     needs_cluster: bool = False
+    needs_saving: bool = False
 
     def covers(self, difference: Difference) -> bool:
         """Whether it allows a difference."""
         return (
             difference.aspect in self.aspects
             and (difference.is_in_cluster or not self.needs_cluster)
+            and (difference.is_saving or not self.needs_saving)
             and re.fullmatch(self.families, difference.family) is not None
             and (not self.rewrites or any(name in self.rewrites for name in difference.form.rewrites))
         )
@@ -99,6 +103,13 @@ JUSTIFIED: Final = (
     ),
     Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*", (SCRIPT,)),
     Justification(_SNAPSHOT, ("documents",), _SEARCHES, (SCRIPT,), needs_cluster=True),
+    Justification(
+        "a fragment counts the best vectors of every node, and an enclosed search only those that it takes",
+        ("documents",),
+        "nearest|masked_nearest|best_of_keys",
+        needs_cluster=True,
+        needs_saving=True,
+    ),
     Justification("a commit validates a list of keys one by one", ("documents",), "best_of_keys", _VALIDATED),
     Justification(
         "a document has no revision until its transaction commits", ("acceptance",), "audited_write", (TRANSACTION,)
@@ -117,7 +128,12 @@ def compare(family: str, form: Form, found: Outcome, original: Outcome) -> Itera
     fewer, more = sorted((found.documents, original.documents))
     if more > _READ_FACTOR * fewer + _READ_SLACK:
         yield Difference(
-            family, "documents", form, f"{found.documents} instead of {original.documents}", found.shards > 0
+            family,
+            "documents",
+            form,
+            f"{found.documents} instead of {original.documents}",
+            found.shards > 0,
+            found.documents == fewer,
         )
     surplus = found.shards - original.shards
     # A transaction reaches the shards that it writes only with its commit.

@@ -355,7 +355,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         int(level),
         max_lag_ms,
         dict(versions),
-        request.use_cache,
+        request.use_cache or request.is_script,  # a script sends only searches, whose masks need column files
         __version__,
         request.profile,
         snapshot,

@@ -222,8 +222,8 @@ class _Execution:
         request, channel = self._command, self._channel
         self._spill = spill
         self._memory.reset_peak()
-        # Scripts and transactions use no caches, but the row masks of their searches need column files.
-        has_columns = request.use_cache or request.is_script or request.validates_reads
+        # A script uses no caches, but the row masks of its searches need column files.
+        has_columns = request.use_cache or request.is_script
         store = NodeStore(
             channel,
             request.namespace,
