@@ -66,7 +66,9 @@ def test_every_task_is_right_also_between_writes_and_after_a_restart(formed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("formed", [pytest.param(1, marks=pytest.mark.core), 5], indirect=True)
+@pytest.mark.parametrize(
+    "formed", [pytest.param(1, marks=pytest.mark.core), pytest.param(5, marks=pytest.mark.full)], indirect=True
+)
 @pytest.mark.parametrize("articles", [ARTICLES, pytest.param(10 * ARTICLES, marks=pytest.mark.full)])
 def test_a_top_ten_reads_few_documents_and_a_facet_none(formed, articles):
     with connect(formed, f"reads{articles}") as db:

@@ -162,7 +162,7 @@ class ClusterSearch:
             weights=[one for one in weighted if isinstance(one, TermWeight)],
             bonuses=[(encode_query(one.query), one.boost) for one in weighted if isinstance(one, MatchBonus)],
             splits_ties=where.splits_ties,
-            wanted=None if formula is None else max(_FIRST_HITS, where.limit // 2),  # no node has many of the best
+            wanted=None if formula is None else max(_FIRST_HITS, where.limit),
         )
         return self._search(task, where)
 
