@@ -7198,7 +7198,7 @@ components:
         highlights:
           type: object
           description: |
-            With `highlight`: for each field that was searched, an array of fragments, which is empty if nothing in it matches.
+            If requested: for each field that was searched, an array of fragments, which is empty if nothing in it matches.
             They are HTML-escaped, with `<mark>` around the matches.
           additionalProperties: {}
     SearchResponse:

@@ -24,7 +24,7 @@ _COMMENT: Final = re.compile(r"(/\*\*.*?\*/)", re.DOTALL)
 _LOCAL: Final = frozenset({"name", "namespace", "sessionToken", "mergeSession", "close"})
 _BY_HAND: Final = ("Database", "DatabaseTransaction", "DocumentCollection")
 _REQUESTS: Final = frozenset(
-    {"create_collection", "create_index", "vector_search", "graph_traverse", "graph_paths", "query_points"}
+    {"create_collection", "create_index", "search", "vector_search", "graph_traverse", "graph_paths", "query_points"}
 )
 _NOT_ADMINISTRATIVE: Final = re.compile(
     r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"

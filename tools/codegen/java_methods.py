@@ -89,6 +89,8 @@ _KINDS: Final = {
     ("queryPoints", "from"): "Object",
     ("queryPoints", "to"): "Object",
     ("queryPoints", "fill"): "Object",
+    ("search", "fields"): "Map<String, ? extends Number>",
+    ("search", "filter"): "Map<String, ?>",
 }
 
 # What a caller can do something about: it is not there, it is there already, somebody else was faster.
@@ -393,6 +395,8 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
         "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
         "Provisioning": f"{_CLIENT}.core.Provisioning",
         "Duration": "java.time.Duration",
+        "Collections": "java.util.Collections",
+        "LinkedHashMap": "java.util.LinkedHashMap",
         "List": "java.util.List",
         "JsonNode": "com.fasterxml.jackson.databind.JsonNode",
         "Map": "java.util.Map",

@@ -52,6 +52,33 @@ _COPIES: Final = {
     builder.concurrentQueries = current.concurrentQueries();""",
     ),
 }
+# Further setters of an option, for the form in which programs usually have its value.
+_SHORTHANDS: Final = {
+    ("SearchOptions", "fields"): """
+
+    /**
+     * The paths to search, with equal weights.
+     *
+     * @param fields the value
+     * @return this builder
+     */
+    public Builder fields(List<String> fields) {
+      Map<String, Integer> weights = new LinkedHashMap<>();
+      fields.forEach(path -> weights.put(path, 1));
+      return fields(weights);
+    }""",
+    ("SearchOptions", "vector"): """
+
+    /**
+     * A vector to rank by similarity as well.
+     *
+     * @param vector the value
+     * @return this builder
+     */
+    public Builder vector(float[] vector) {
+      return vector(RequestBuilder.numbers(vector));
+    }""",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +146,7 @@ def emit_options(name: str, options: Sequence[Option], methods: Sequence[str]) -
     taken = "\n".join(f"    {each.name} = builder.{each.name};" for each in options)
     made = "\n".join(f"    private @Nullable {each.boxed} {each.name};" for each in options)
     members = "\n\n".join(_accessor(each) for each in options)
-    setters = "\n\n".join(_setter(each) for each in options)
+    setters = "\n\n".join(_setter(each) + _SHORTHANDS.get((name, each.name), "") for each in options)
     return f"""{javadoc(about, more=["Immutable; created with `#builder`."])}
 public final class {name} {{
 
@@ -181,6 +208,9 @@ def _setter(option: Option) -> str:
         option.description, "    ", tags=[(f"@param {option.name}", "the value"), ("@return", "this builder")]
     )
     value = f"List.copyOf({option.name})" if option.type.startswith("List<") else option.name
+    # Map.copyOf refuses the nulls of a filter. Since 0.6, `tags` takes null for none.
+    if option.type.startswith("Map<") and option.name != "tags":
+        value = f"Collections.unmodifiableMap(new LinkedHashMap<>({option.name}))"
     return f"""{about}
     public Builder {option.name}({option.type} {option.name}) {{
       this.{option.name} = {value};

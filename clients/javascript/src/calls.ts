@@ -14,12 +14,18 @@ import type { DecimalDecoding } from "./exact_json_reader.js";
 import { newIdempotencyKey } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeStrict } from "./json.js";
 import type { CallOptions, IdempotencyKey, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
+import { SESSION_HEADER } from "./session.js";
 import type { Shape } from "./shapes.js";
 import { checkIdempotencyKey, checkName, checkSignal, checkTimeout } from "./validation.js";
 
 const PAGE_SIZE = 1000;
 /** The fields in which responses carry documents. */
 export const DOCUMENT_FIELDS = ["doc", "document", "before"];
+/** The operations whose responses carry the application's values in other fields. */
+const VALUE_FIELDS: Partial<Record<OperationId, readonly string[]>> = {
+  listDetachedQueryRows: ["items"],
+  search: ["document", "facets", "bind_vars"],
+};
 
 /** The options that most operations share. */
 export interface InvokeOptions extends ReadOptions, WriteOptions, NamespaceOption {}
@@ -43,8 +49,10 @@ export async function invoke<T>(
   parts: RequestParts = {},
   overrides: Partial<Call> = {},
 ): Promise<T> {
-  const reply = await invokeRaw(core, operationId, options, parts, overrides);
-  const decimals = decimalsIn(core, operationId === "listDetachedQueryRows" ? ["items"] : DOCUMENT_FIELDS);
+  const reply = await (operationId === "search"
+    ? invokeSearch(core, options, parts)
+    : invokeRaw(core, operationId, options, parts, overrides));
+  const decimals = decimalsIn(core, VALUE_FIELDS[operationId] ?? DOCUMENT_FIELDS);
   return decodeReply(core, reply, shape, `${operationId} response`, decimals);
 }
 
@@ -86,6 +94,32 @@ function withEncodedFilter(core: ClientCore, body: RequestParts["body"]): Reques
     filter,
     array_matching: matchingToSend(body["array_matching"] ?? core.options.arrayMatching, filter),
   };
+}
+
+/** A search reads like a `find`: with the client's array matching and consistency, and for as long as a query. */
+function invokeSearch(core: ClientCore, options: InvokeOptions, { body }: RequestParts): Promise<CallReply> {
+  const { read, headers } = sessionRead(core, options);
+  const parts = {
+    body: { ...withEncodedFilter(core, body), consistency: read.consistency, max_lag_ms: read.maxLagMs },
+  };
+  return invokeRaw(core, "search", options, parts, { query: "", headers, anyReplica: read.anyReplica });
+}
+
+/** The effective consistency of a read of many shards, and the request headers with the session. */
+export function sessionRead(
+  core: ClientCore,
+  options: ReadOptions,
+): { read: ReadConsistency; headers: Record<string, string> } {
+  let read = core.options.read.withOverrides(options);
+  const headers: Record<string, string> = { "Content-Type": "application/json" };
+  const seen = read.anyReplica && core.session !== null ? core.session.fullHeader() : "";
+  if (seen === null) {
+    // The session is too large for a header, so upgrade to a strong read.
+    read = read.withOverrides({ consistency: "strong" });
+  } else if (seen !== "") {
+    headers[SESSION_HEADER] = seen;
+  }
+  return { read, headers };
 }
 
 /** Fetches all pages of a listing within one timeout. */

@@ -2,7 +2,14 @@
 
 import type { ArrayMatching, QueryWarning } from "./_generated/models.js";
 import type { CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
-import { hasDefaultTimeout, type InvokeOptions, invokeRaw, omitUndefined, withUpgradeHint } from "./calls.js";
+import {
+  hasDefaultTimeout,
+  type InvokeOptions,
+  invokeRaw,
+  omitUndefined,
+  sessionRead,
+  withUpgradeHint,
+} from "./calls.js";
 import type { CallReply, ClientCore } from "./core.js";
 import type { FieldValues, ProjectionMapping, SortOrder, UpdateOperators } from "./document_types.js";
 import { checkVersion, type Document, type Version } from "./entities.js";
@@ -10,7 +17,7 @@ import { encodeFilter, matchingToSend, sortPaths } from "./filters.js";
 import { warn } from "./hooks.js";
 import { encodeStrict, RawJson } from "./json.js";
 import type { ReadOptions, ResolvedOptions } from "./options.js";
-import { isLostCursor, query, type QueryResult, RERUNS_MAX, sessionRead } from "./queries.js";
+import { isLostCursor, query, type QueryResult, RERUNS_MAX } from "./queries.js";
 import { RowIterator } from "./row_iterator.js";
 import { parseRow, type Schema } from "./schema.js";
 import { isObject } from "./shapes.js";
@@ -300,7 +307,8 @@ function firstRow({ results, warnings }: QueryResult): unknown {
   return results[0] ?? null;
 }
 
-function logWarnings(warnings: readonly QueryWarning[]): void {
+/** Logs the warnings of a statement that the application did not write. */
+export function logWarnings(warnings: readonly QueryWarning[]): void {
   for (const { message } of warnings) {
     warn(message);
   }

@@ -49,6 +49,8 @@ export {
   Placement,
   QueryConsistency,
   QueryView,
+  ReadLevel,
+  SearchOperator,
   type SeriesFound,
   type Shard,
   TimeUnit,

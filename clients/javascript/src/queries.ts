@@ -19,13 +19,12 @@ import {
   namespaceOf,
   omitUndefined,
   type RequestParts,
+  sessionRead,
 } from "./calls.js";
-import type { ReadConsistency } from "./consistency.js";
 import type { Call, CallReply, ClientCore } from "./core.js";
 import { ApiError, TransportError } from "./errors.js";
 import { encodeDocument, encodeStrict, RawJson } from "./json.js";
 import type { NamespaceOption, ReadOptions } from "./options.js";
-import { SESSION_HEADER } from "./session.js";
 import { isObject } from "./shapes.js";
 import type { Endpoint } from "./transport/message.js";
 import { checkCount, invalidArgument } from "./validation.js";
@@ -324,23 +323,6 @@ function requestOf(
     },
   };
   return { parts, headers, anyReplica: read.anyReplica };
-}
-
-/** The effective consistency of a read of many shards, and the request headers with the session. */
-export function sessionRead(
-  core: ClientCore,
-  options: ReadOptions,
-): { read: ReadConsistency; headers: Record<string, string> } {
-  let read = core.options.read.withOverrides(options);
-  const headers: Record<string, string> = { "Content-Type": "application/json" };
-  const seen = read.anyReplica && core.session !== null ? core.session.fullHeader() : "";
-  if (seen === null) {
-    // The session is too large for a header, so upgrade to a strong read.
-    read = read.withOverrides({ consistency: "strong" });
-  } else if (seen !== "") {
-    headers[SESSION_HEADER] = seen;
-  }
-  return { read, headers };
 }
 
 /** Parameters may be documents, whose undefined fields are omitted, unless the query could use them as filters. */

@@ -67,6 +67,15 @@ await orders.find({}, { fields: ["typo"] });
 await orders.update(key, { set: { "lines.0.typo": 1 } });
 // @ts-expect-error: unknown field
 await orders.createIndex("typo");
+await orders.search("tea", { fields: { note: 2, "lines[*].sku": 1 }, facets: ["tags"], filter: { at } });
+(await orders.search("tea", { fields: ["note"] })).hits.map(({ document }) => document.at.getTime());
+await db.collection("any").search("tea", { fields: { title: 3 }, facets: ["a.b"] });
+// @ts-expect-error: unknown field
+await orders.search("tea", { fields: { typo: 1 } });
+// @ts-expect-error: unknown field
+await orders.search("tea", { facets: ["typo"] });
+// @ts-expect-error: not in a transaction
+await db.transaction((tx) => tx.collection(orders).search("tea"));
 // @ts-expect-error: unknown field
 await orders.vectorSearch([1], { filter: { typo: 1 } });
 // @ts-expect-error: unknown field

@@ -1024,7 +1024,7 @@ export interface SearchMatch {
   readonly score: number;
 
   /**
-   * With `highlight`: for each field that was searched, an array of fragments,
+   * If requested: for each field that was searched, an array of fragments,
    * which is empty if nothing in it matches. They are HTML-escaped, with
    * `<mark>` around the matches.
    */

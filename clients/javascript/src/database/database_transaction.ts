@@ -1,6 +1,7 @@
 /** The transactions of a `Database`. */
 
 import type { Document } from "../entities.js";
+import { ConfigurationError } from "../errors.js";
 import type { QueryParams } from "../queries.js";
 import type { Schema, TypeOption } from "../schema.js";
 import { Transaction, type TransactionQueryOptions } from "../transaction.js";
@@ -23,6 +24,21 @@ export type TransactionDocuments<T extends object = Document, New = T> = Documen
   Pick<DocumentWrite, "key">,
   New
 >;
+
+/** Tells a program without types why a transaction's collection has no `search`. */
+class TransactionOperations<T extends object> extends DocumentOperations<
+  T,
+  NoCallOptions,
+  NoCallOptions,
+  Pick<DocumentWrite, "key">
+> {
+  search(): never {
+    throw new ConfigurationError(
+      "search does not run in a transaction: call it on the database's collection, " +
+        "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query",
+    );
+  }
+}
 
 /** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
 export class DatabaseTransaction {
@@ -48,7 +64,7 @@ export class DatabaseTransaction {
       typeof source === "string"
         ? { name: source, namespace: core.options.namespace, codec: new DocumentCodec(type) }
         : { ...DocumentCollection.bindingOf(source, core), name: source.name };
-    return new DocumentOperations(name, transactionStore(this.#attempt, namespace, name), codec);
+    return new TransactionOperations(name, transactionStore(this.#attempt, namespace, name), codec);
   }
 
   /** Run an AQL statement in this transaction, and return all its rows. */

@@ -13,7 +13,7 @@ import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js"
 import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
 import { encodeConditions, encodePatch, encodeUpdate, schemasAt } from "./operands.js";
 import { keepUndeclared } from "./undeclared_fields.js";
-import { ANY, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
+import { ANY, elementsOf, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
 const UPDATE_OPERATOR =
   /^\$(?:set|unset|inc|mul|min|max|push|pop|pull|pullAll|addToSet|setOnInsert|rename|currentDate|bit)$/;
@@ -54,6 +54,17 @@ export class DocumentCodec {
     const fields = storedFields(stored);
     const parsed = this.#root === ANY ? fields : parseFields(this.#root, fields);
     return { ...identityOf(stored), ...(parsed as Document) };
+  }
+
+  /** Converts the value at a path, or one of its elements if it is an array. */
+  decodeElement(path: string, stored: unknown): unknown {
+    if (this.#root === ANY) {
+      return stored;
+    }
+    const field = schemasAt([this.#root], path);
+    const schemas = [...elementsOf(elementsOf(field)), ...elementsOf(field), ...field];
+    const fitting = schemas.find((each) => !each.safeParse(revive(each, stored)).error);
+    return parseFields(fitting ?? schemas[0] ?? ANY, stored, path);
   }
 
   /** Converts the row of a query, which need not be a document. */

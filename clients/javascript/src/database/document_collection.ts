@@ -20,12 +20,15 @@ import { bindOptions, TIMEOUT_MS_MAX } from "../validation.js";
 import type { DocumentCodec } from "./document_codec.js";
 import { DocumentOperations } from "./document_operations.js";
 import { directStore } from "./document_store.js";
+import { search } from "./search.js";
 import type {
   DocumentMatch,
   DocumentPath,
+  DocumentSearchOptions,
   DocumentWrite,
   FilterOption,
   IndexField,
+  SearchResult,
   StoredDocument,
   TraversalOptions,
 } from "./types.js";
@@ -92,6 +95,18 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     return untilReady(this.#core, this.name, { ...options, ...limit, wait: options.wait ?? true }, () =>
       this.#handle.createIndex(all, { ...options, wait: false }),
     );
+  }
+
+  /**
+   * Search for what a user typed, and return one page of the best matches. It tolerates typos, and completes the last
+   * word. A blank query matches every document that passes the filter.
+   *
+   * ```ts
+   * const { hits, total } = await products.search("wireles headph", { fields: { title: 3, body: 1 } });
+   * ```
+   */
+  search(query: string, options: DocumentSearchOptions<T> = {}): Promise<SearchResult<T>> {
+    return search(this.#handle, this.#codec, query, options);
   }
 
   /** Find the `k` documents whose vectors are nearest to this one, nearest first. */

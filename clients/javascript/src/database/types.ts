@@ -1,6 +1,7 @@
 /** The types of the arguments and results of `Database` and its collections. */
 
-import type { GraphTraverseOptions } from "../_generated/methods.js";
+import type { GraphTraverseOptions, SearchOptions } from "../_generated/methods.js";
+import type { QueryWarning } from "../_generated/models.js";
 import type {
   AtomicValue,
   FieldPath,
@@ -76,6 +77,55 @@ export interface RevisionOption {
 export interface FilterOption<T> {
   /** Only the documents that match. */
   readonly filter?: DocumentFilter<T>;
+}
+
+/** A path to search or to count by, which may enter an array: `title`, `reviews[*].text`. */
+export type SearchField<T> = FieldPath<StoredDocument<WithElements<T>>> | `${FieldPath<T>}[${string}`;
+
+/** Options of `search`. */
+export interface DocumentSearchOptions<T = Document>
+  extends Omit<SearchOptions, "namespace" | "fields" | "filter" | "facets">, FilterOption<T> {
+  /**
+   * The paths to search, or the weight of each. Default: the attributes of the collection's full-text index, or else
+   * the string columns of its schema.
+   */
+  readonly fields?: readonly SearchField<T>[] | Readonly<Partial<Record<SearchField<T>, number>>>;
+  /** The paths whose values to count among all matches. An array counts once for each distinct element. */
+  readonly facets?: readonly SearchField<T>[];
+}
+
+/** A document that `search` found. */
+export interface SearchHit<T = Document> {
+  /** The document, as `find` returns it. */
+  readonly document: StoredDocument<T>;
+  /** Its relevance; higher is better. */
+  readonly score: number;
+  /** With `highlight`, the fragments of each field that match: escaped HTML, with `<mark>` around the matches. */
+  readonly highlights: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A value of a facet. */
+export interface FacetCount {
+  /** The value, decoded like its field or the field's elements. */
+  readonly value: unknown;
+  /** The number of matches that have it. */
+  readonly count: number;
+}
+
+/** The result of `search`. */
+export interface SearchResult<T = Document> {
+  /** One page, best first. */
+  readonly hits: SearchHit<T>[];
+  /** The number of matches on all pages. */
+  readonly total: number;
+  /** For each path in `facets`, its most frequent values. */
+  readonly facets: Readonly<Record<string, FacetCount[]>>;
+  /** The statement that ran; empty if the collection does not exist. */
+  readonly aql: string;
+  /** Its bind parameters. */
+  readonly bindVars: Readonly<Record<string, unknown>>;
+  /** Its warnings, which are also logged. */
+  readonly warnings: readonly QueryWarning[];
 }
 
 /** A result of `vectorSearch`. */

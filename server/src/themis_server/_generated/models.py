@@ -792,7 +792,7 @@ class SearchMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """Its relevance; higher is better. Scores of different searches are not comparable."""
 
     highlights: msgspec.Raw | None = None
-    """With `highlight`: for each field that was searched, an array of fragments, which is empty if nothing in it
+    """If requested: for each field that was searched, an array of fragments, which is empty if nothing in it
     matches. They are HTML-escaped, with `<mark>` around the matches.
     """
 

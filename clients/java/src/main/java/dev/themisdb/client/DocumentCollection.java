@@ -409,6 +409,28 @@ public final class DocumentCollection<T> {
   }
 
   /**
+   * Searches for what a user typed, in the fields of the full-text index or the schema. It
+   * tolerates typos, and completes the last word.
+   *
+   * @param query words, quoted phrases and {@code -excluded} words; blank for all documents
+   * @return the first page of the best matches
+   */
+  public SearchResult<T> search(String query) {
+    return search(query, SearchOptions.DEFAULT);
+  }
+
+  /**
+   * Searches for what a user typed, with options.
+   *
+   * @param query words, quoted phrases and {@code -excluded} words; blank for all documents
+   * @param options the options
+   * @return one page of the best matches
+   */
+  public SearchResult<T> search(String query, SearchOptions options) {
+    return runner.run(() -> flows.standalone("search").search(query, options));
+  }
+
+  /**
    * Finds the matches that are nearest to a vector. An empty filter matches all.
    *
    * @param embedding the query vector

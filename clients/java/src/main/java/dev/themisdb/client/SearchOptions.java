@@ -2,13 +2,16 @@
 
 package dev.themisdb.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.ReadLevel;
 import dev.themisdb.client.generated.SearchOperator;
 import dev.themisdb.client.generated.VectorMetric;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +25,14 @@ public final class SearchOptions {
   /** No option is set. */
   public static final SearchOptions DEFAULT = builder().build();
 
-  private final @Nullable ObjectNode fields;
+  private final @Nullable Map<String, ? extends Number> fields;
   private final @Nullable String analyzer;
   private final @Nullable SearchOperator operator;
   private final @Nullable Boolean typos;
   private final @Nullable Boolean prefix;
   private final @Nullable List<List<String>> synonyms;
   private final @Nullable List<String> stopWords;
-  private final @Nullable ObjectNode filter;
+  private final @Nullable Map<String, ?> filter;
   private final @Nullable ArrayMatching arrayMatching;
   private final @Nullable List<String> facets;
   private final @Nullable Integer facetLimit;
@@ -84,7 +87,7 @@ public final class SearchOptions {
    *
    * @return the value, or null if unset
    */
-  public @Nullable ObjectNode fields() {
+  public @Nullable Map<String, ? extends Number> fields() {
     return fields;
   }
 
@@ -148,7 +151,7 @@ public final class SearchOptions {
    *
    * @return the value, or null if unset
    */
-  public @Nullable ObjectNode filter() {
+  public @Nullable Map<String, ?> filter() {
     return filter;
   }
 
@@ -274,14 +277,14 @@ public final class SearchOptions {
   /** A builder for {@link SearchOptions}. */
   public static final class Builder {
 
-    private @Nullable ObjectNode fields;
+    private @Nullable Map<String, ? extends Number> fields;
     private @Nullable String analyzer;
     private @Nullable SearchOperator operator;
     private @Nullable Boolean typos;
     private @Nullable Boolean prefix;
     private @Nullable List<List<String>> synonyms;
     private @Nullable List<String> stopWords;
-    private @Nullable ObjectNode filter;
+    private @Nullable Map<String, ?> filter;
     private @Nullable ArrayMatching arrayMatching;
     private @Nullable List<String> facets;
     private @Nullable Integer facetLimit;
@@ -306,9 +309,21 @@ public final class SearchOptions {
      * @param fields the value
      * @return this builder
      */
-    public Builder fields(ObjectNode fields) {
-      this.fields = fields;
+    public Builder fields(Map<String, ? extends Number> fields) {
+      this.fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
       return this;
+    }
+
+    /**
+     * The paths to search, with equal weights.
+     *
+     * @param fields the value
+     * @return this builder
+     */
+    public Builder fields(List<String> fields) {
+      Map<String, Integer> weights = new LinkedHashMap<>();
+      fields.forEach(path -> weights.put(path, 1));
+      return fields(weights);
     }
 
     /**
@@ -384,8 +399,8 @@ public final class SearchOptions {
      * @param filter the value
      * @return this builder
      */
-    public Builder filter(ObjectNode filter) {
-      this.filter = filter;
+    public Builder filter(Map<String, ?> filter) {
+      this.filter = Collections.unmodifiableMap(new LinkedHashMap<>(filter));
       return this;
     }
 
@@ -443,6 +458,16 @@ public final class SearchOptions {
     public Builder vector(List<Double> vector) {
       this.vector = List.copyOf(vector);
       return this;
+    }
+
+    /**
+     * A vector to rank by similarity as well.
+     *
+     * @param vector the value
+     * @return this builder
+     */
+    public Builder vector(float[] vector) {
+      return vector(RequestBuilder.numbers(vector));
     }
 
     /**

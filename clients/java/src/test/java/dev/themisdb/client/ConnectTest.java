@@ -5,15 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.errors.ClientClosedException;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.TransportException;
+import dev.themisdb.client.generated.ReadLevel;
 import dev.themisdb.client.generated.admin.Admin;
 import dev.themisdb.client.generated.admin.AsyncAdmin;
 import dev.themisdb.client.testing.FakeTransport;
 import dev.themisdb.client.testing.Responses;
+import dev.themisdb.client.transport.Request;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +116,26 @@ class ConnectTest {
     transport
         .requests()
         .forEach(request -> assertEquals("Bearer t1", request.headers().get("Authorization")));
+  }
+
+  @Test
+  void aSearchReadsWithTheClientsConsistencyAndSession() throws IOException {
+    var options = fake().consistency(Consistency.BOUNDED).maxLag(Duration.ofMillis(7));
+    try (Database db = Themis.connect("http://fake", options.build())) {
+      db.mergeSession("shard_001:5");
+      var snapshot = SearchOptions.builder().consistency(ReadLevel.SNAPSHOT).build();
+      for (SearchOptions each : List.of(SearchOptions.DEFAULT, snapshot)) {
+        // The fake's response is not that of a search.
+        assertThrows(TransportException.class, () -> db.collection("c").search("tea", each));
+      }
+    }
+    List<String> sent = new ArrayList<>();
+    for (Request request : transport.requests()) {
+      JsonNode body = new ObjectMapper().readTree(request.body());
+      String session = request.headers().get("Themis-Session");
+      sent.add(body.path("consistency").asText() + " " + body.get("max_lag_ms") + " " + session);
+    }
+    assertEquals(List.of("bounded 7 shard_001:5", "snapshot null null"), sent);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.themisdb.client.CreateIndexOptions;
 import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
+import dev.themisdb.client.SearchOptions;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.generated.Operation;
 import java.util.List;
@@ -16,6 +17,35 @@ import java.util.List;
 final class CollectionRequests {
 
   private CollectionRequests() {}
+
+  static RequestBuilder search(String collection, String query, SearchOptions arguments) {
+    var request = new RequestBuilder(Operation.SEARCH, CallOptions.DEFAULT);
+    request.member("collection", collection, RequestBuilder.NAME);
+    request.member("query", query, null);
+    request.member("fields", arguments.fields(), null);
+    request.member("analyzer", arguments.analyzer(), null);
+    request.member("operator", arguments.operator(), null);
+    request.member("typos", arguments.typos(), null);
+    request.member("prefix", arguments.prefix(), null);
+    request.member("synonyms", arguments.synonyms(), null);
+    request.member("stop_words", arguments.stopWords(), null);
+    request.member("filter", arguments.filter(), null);
+    request.member("array_matching", arguments.arrayMatching(), null);
+    request.member("facets", arguments.facets(), null);
+    request.member("facet_limit", arguments.facetLimit(), null);
+    request.member("highlight", arguments.highlight(), null);
+    request.member("vector", arguments.vector(), null);
+    request.member("vector_field", arguments.vectorField(), null);
+    request.member("vector_weight", arguments.vectorWeight(), null);
+    request.member("metric", arguments.metric(), null);
+    request.member("candidates", arguments.candidates(), null);
+    request.member("limit", arguments.limit(), null);
+    request.member("offset", arguments.offset(), null);
+    request.member("consistency", arguments.consistency(), null);
+    request.member("max_lag_ms", RequestBuilder.millis(arguments.maxLag()), null);
+    request.namespace();
+    return request;
+  }
 
   static RequestBuilder create(String collection, String model, CollectionSettings settings) {
     var request = new RequestBuilder(Operation.CREATE_COLLECTION, CallOptions.DEFAULT);

@@ -16,6 +16,7 @@ import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
+import dev.themisdb.client.generated.QueryWarning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -321,7 +322,7 @@ public final class DocumentFlows<T> {
     return call;
   }
 
-  private static void applyFreshness(Call call, ObjectNode body, Freshness freshness) {
+  static void applyFreshness(Call call, ObjectNode body, Freshness freshness) {
     call.reads(freshness);
     if (freshness.anyReplica()) {
       call.strongBody = Json.encodeModel(body);
@@ -397,7 +398,11 @@ public final class DocumentFlows<T> {
                         .map(
                             ready ->
                                 new TransactionRequests.Statement<>(core, member, ready, rows)));
-    return result.map(all -> logWarnings(new DocumentPage<>(all, rows.nextPage(), all.warnings())));
+    return result.map(
+        all -> {
+          logWarnings(all.warnings());
+          return new DocumentPage<>(all, rows.nextPage(), all.warnings());
+        });
   }
 
   private <R> Step<QueryResult<R>> sendStandalone(Call call, Rows<R> rows) {
@@ -419,9 +424,8 @@ public final class DocumentFlows<T> {
     return page.get(0);
   }
 
-  private static <R> DocumentPage<R> logWarnings(DocumentPage<R> page) {
-    page.warnings()
-        .forEach(warning -> HookList.LOGGER.log(System.Logger.Level.WARNING, warning.message()));
-    return page;
+  static void logWarnings(List<QueryWarning> warnings) {
+    warnings.forEach(
+        warning -> HookList.LOGGER.log(System.Logger.Level.WARNING, warning.message()));
   }
 }

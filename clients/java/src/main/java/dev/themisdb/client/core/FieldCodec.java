@@ -2,11 +2,18 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -14,6 +21,7 @@ import com.fasterxml.jackson.databind.util.Converter;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Array;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.YearMonth;
@@ -27,6 +35,7 @@ import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,7 +44,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a value as Jackson does in one field, or in an element of that field. Thread-safe. */
+/** Converts a value as Jackson does in one field, or in an element of that field. Thread-safe. */
 final class FieldCodec {
 
   // Enough steps of each unit to carry into the next one.
@@ -236,5 +245,64 @@ final class FieldCodec {
       }
     }
     return List.copyOf(samples.values()).equals(samples.values().stream().sorted().toList());
+  }
+
+  /** Whether this is the innermost layer whose values are stored one by one. */
+  boolean isElement() {
+    for (FieldCodec outer = container; outer != null; outer = outer.container) {
+      if (outer.isOpaque()) {
+        return false;
+      }
+    }
+    return isOpaque() || layers().size() == 1;
+  }
+
+  TypeReference<Object> typeReference() {
+    return new TypeReference<>() {
+      @Override
+      public Type getType() {
+        return type;
+      }
+    };
+  }
+
+  /** Decodes a value by the property that reads this field, which knows its annotations. */
+  Object decodeOwnFormat(JsonNode value) throws IOException {
+    if (container != null) {
+      return container.decodeContent(mapKey, value);
+    }
+    BeanPropertyWriter written = Objects.requireNonNull(writer);
+    JavaType owner = mapper.constructType(written.getMember().getDeclaringClass());
+    try (JsonParser in = value.traverse(mapper)) {
+      DeserializationContext context =
+          ((DefaultDeserializationContext) mapper.getDeserializationContext())
+              .createInstance(mapper.getDeserializationConfig(), in, mapper.getInjectableValues());
+      SettableBeanProperty property =
+          context.findNonContextualValueDeserializer(owner) instanceof BeanDeserializerBase bean
+              ? bean.findProperty(written.getName())
+              : null;
+      in.nextToken();
+      return Objects.requireNonNull(
+          property == null
+              ? context.readPropertyValue(in, written, type)
+              : property.deserialize(in, context));
+    }
+  }
+
+  private Object decodeContent(String key, JsonNode value) throws IOException {
+    if (type.isReferenceType()) {
+      Object held = decodeOwnFormat(value);
+      return held instanceof Optional<?> optional
+          ? optional.orElseThrow()
+          : Objects.requireNonNull(((AtomicReference<?>) held).get());
+    }
+    if (type.isMapLikeType()) {
+      return ((Map<?, ?>) decodeOwnFormat(Json.object().set(key, value)))
+          .values()
+          .iterator()
+          .next();
+    }
+    Object all = decodeOwnFormat(Json.object().arrayNode().add(value));
+    return type.isArrayType() ? Array.get(all, 0) : ((Iterable<?>) all).iterator().next();
   }
 }

@@ -2,9 +2,11 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.themisdb.client.Filters;
 import dev.themisdb.client.core.FieldResolver.Field;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.EncodingException;
+import dev.themisdb.client.generated.ArrayMatching;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.Temporal;
@@ -63,11 +65,20 @@ final class OperandEncoder {
     StringJoiner stored = new StringJoiner(".");
     Field field = root;
     for (String step : path.split("\\.", -1)) {
-      String name = step.replace("[*]", "");
+      String name = withoutPositions(step);
       field = json.fields.path(field, name, isStrict);
       stored.add(field.stored() + step.substring(name.length()));
     }
     return stored.toString();
+  }
+
+  /** The field at a path that may enter arrays. */
+  Field field(String path) {
+    return json.fields.path(root, withoutPositions(path), isStrict);
+  }
+
+  private static String withoutPositions(String path) {
+    return path.replaceAll("\\[(\\*|\\d+)]", "");
   }
 
   Map<String, ?> projection(Map<?, ?> projection) {
@@ -76,6 +87,13 @@ final class OperandEncoder {
 
   Map<String, ?> filter(Map<?, ?> filter) {
     return members(root, FilterEncoding.conditions(filter), true, this::condition);
+  }
+
+  /** Like {@link #filter}, but keeps the filter's own array matching. */
+  Map<String, ?> filterWithMatching(Map<?, ?> filter) {
+    return filter.get(FilterEncoding.MATCHING) instanceof ArrayMatching own
+        ? Filters.matching(own, filter(filter))
+        : filter(filter);
   }
 
   Map<String, ?> patch(Map<?, ?> changes) {

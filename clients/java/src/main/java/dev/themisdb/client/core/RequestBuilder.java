@@ -296,7 +296,7 @@ public final class RequestBuilder {
     call.repeatable = operation.idempotent() || call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
     if (!operation.requestMediaTypes().isEmpty()) {
       call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
-      call.body = Json.encodeModel(body(core));
+      call.body = Json.encodeModel(body(core, call));
     }
     return INVALIDATES_MODELS.contains(operation)
         ? Step.observed(() -> RetryLoop.perform(core, call), error -> core.models.clear())
@@ -320,8 +320,11 @@ public final class RequestBuilder {
     return core.namespace(namespace);
   }
 
-  private ObjectNode body(Core core) {
-    ObjectNode body = object(members);
+  private ObjectNode body(Core core, Call call) {
+    Map<String, Value> plain = new LinkedHashMap<>(members);
+    // The values in a search's filter are the application's, so its mapper encodes them.
+    Value filter = operation == Operation.SEARCH ? plain.remove("filter") : null;
+    ObjectNode body = object(plain);
     if (operation == Operation.VECTOR_SEARCH && !body.has("array_matching")) {
       String matching = FilterEncoding.matchingToSend(core.options.arrayMatching(), body);
       if (matching != null) {
@@ -333,6 +336,9 @@ public final class RequestBuilder {
     }
     if (settings != null) {
       body.set("options", object(settings));
+    }
+    if (operation == Operation.SEARCH) {
+      SearchRequests.complete(core, call, body, filter == null ? null : (Map<?, ?>) filter.given);
     }
     return body;
   }

@@ -12,9 +12,10 @@ import dev.themisdb.client.Filters;
 import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
+import dev.themisdb.client.SearchOptions;
+import dev.themisdb.client.SearchResult;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
@@ -59,10 +60,7 @@ public final class StandaloneFlows<T> {
   /** Returns the filter of a feed with stored names and values. */
   public Map<String, ?> feedFilter(ChangeFeedOptions options) {
     collection.checkNamespace(options.namespace());
-    Map<String, ?> filter = encoder.filter(options.filter());
-    return options.filter().get(FilterEncoding.MATCHING) instanceof ArrayMatching own
-        ? Filters.matching(own, filter)
-        : filter;
+    return encoder.filterWithMatching(options.filter());
   }
 
   /** Converts the documents of a change. */
@@ -110,6 +108,12 @@ public final class StandaloneFlows<T> {
         CollectionRequests.create(
             name, hasEdges ? "graph" : collection.ref.model(), CollectionSettings.DEFAULT);
     return Provisioning.orExisting(core, request, name, true);
+  }
+
+  /** Searches for a text; a missing collection has no matches. */
+  public Step<SearchResult<T>> search(String query, SearchOptions options) {
+    SearchFlow<T> flow = new SearchFlow<>(collection, encoder, options);
+    return unlessMissing(() -> flow.run(query), () -> Step.done(flow.empty()));
   }
 
   /** Searches with stored names and values. */

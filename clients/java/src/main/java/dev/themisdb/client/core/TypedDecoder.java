@@ -88,6 +88,26 @@ final class TypedDecoder {
     return convert(row, type, strict);
   }
 
+  /**
+   * Converts a value of a field or of its elements. It stays plain if subtypes disagree on that.
+   */
+  Object element(JsonNode value, FieldResolver.Field field) {
+    List<FieldCodec> codecs = field.codecs().stream().filter(FieldCodec::isElement).toList();
+    if (codecs.stream().map(codec -> codec.type).distinct().count() != 1) {
+      return decode(value, new ClassReference<>(Object.class), strict);
+    }
+    FieldCodec codec = codecs.get(0);
+    if (!codec.hasOwnFormat()) {
+      return decode(value, codec.typeReference(), strict);
+    }
+    try {
+      return codec.decodeOwnFormat(value);
+    } catch (IOException | RuntimeException e) {
+      throw new EncodingException(
+          "a value of '" + field.stored() + "' cannot be read: " + describe(e, value), null);
+    }
+  }
+
   @SuppressWarnings({"NullAway", "unchecked"}) // typed rows may be null; isInstance checks the cast
   private <T> T convert(JsonNode row, TypeReference<T> type, ObjectReader reader) {
     if (type.getType() instanceof Class<?> raw

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param document the document, as {@code find} returns it
  * @param score its relevance; higher is better. Scores of different searches are not comparable
- * @param highlights with {@code highlight}: for each field that was searched, an array of
- *     fragments, which is empty if nothing in it matches. They are HTML-escaped, with {@code
- *     <mark>} around the matches; null if absent
+ * @param highlights if requested: for each field that was searched, an array of fragments, which is
+ *     empty if nothing in it matches. They are HTML-escaped, with {@code <mark>} around the
+ *     matches; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,9 +29,9 @@ public record SearchMatch(
    *
    * @param document the document, as {@code find} returns it
    * @param score its relevance; higher is better. Scores of different searches are not comparable
-   * @param highlights with {@code highlight}: for each field that was searched, an array of
-   *     fragments, which is empty if nothing in it matches. They are HTML-escaped, with {@code
-   *     <mark>} around the matches; null if absent
+   * @param highlights if requested: for each field that was searched, an array of fragments, which
+   *     is empty if nothing in it matches. They are HTML-escaped, with {@code <mark>} around the
+   *     matches; null if absent
    */
   public SearchMatch {
     Objects.requireNonNull(document, "document");
