@@ -46,6 +46,7 @@ const FEATURES = [
   "many_shards",
   "change_images",
   "search",
+  "text_search",
   "points",
   "schemas",
   "graphs",
@@ -150,6 +151,15 @@ const OPS = {
       "text_attribute",
       "text_attributes",
       "analyzer",
+    ],
+  },
+  search: {
+    first: ["collection", "query"],
+    options: [
+      ...NAMESPACED,
+      ...["fields", "analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "filter", "array_matching"],
+      ...["facets", "facet_limit", "highlight", "limit", "offset"],
+      ...["vector", "vector_field", "vector_weight", "metric", "candidates"],
     ],
   },
   get_index: { first: ["collection", "index"], options: NAMESPACED },

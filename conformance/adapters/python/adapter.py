@@ -34,6 +34,7 @@ _FEATURES = (
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "graphs",
     "search",
+    "text_search",
     "files",
     "transactions",
     "changes",

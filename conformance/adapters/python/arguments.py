@@ -53,6 +53,13 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
         _ASK
         | {"top_k", "metadata_filter", "collection", "metric", "text", "text_attribute", "text_attributes", "analyzer"},
     ),
+    "search": (
+        ("collection", "query"),
+        _ASK
+        | {"fields", "analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "filter", "array_matching"}
+        | {"facets", "facet_limit", "highlight", "limit", "offset"}
+        | {"vector", "vector_field", "vector_weight", "metric", "candidates"},
+    ),
     "get_index": (("collection", "index"), _ASK),
     "list_indexes": (("collection",), _ASK),
     "drop_index": (("collection", "index"), _WRITE),

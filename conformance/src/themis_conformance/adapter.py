@@ -57,6 +57,7 @@ FEATURES: Final = (
     "draining_close",
     "upgrade_hints",
     "change_images",
+    "text_search",
 )
 MODES: Final = ("sync", "async")
 

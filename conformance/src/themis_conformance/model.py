@@ -235,6 +235,7 @@ CALL_FEATURES = {
     "list_indexes": "indexes",
     "drop_index": "indexes",
     "vector_search": "search",
+    "search": "text_search",
     "verify_index": "console",
     "sample_fields": "console",
     "save_query": "console",

@@ -67,6 +67,7 @@ public final class Adapter {
     "upgrade_hints",
     "change_images",
     "search",
+    "text_search",
     "schemas",
     "graphs",
     "points",

@@ -19,12 +19,14 @@ import dev.themisdb.client.QueryPointsOptions;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SampleFieldsOptions;
 import dev.themisdb.client.SaveQueryOptions;
+import dev.themisdb.client.SearchOptions;
 import dev.themisdb.client.SetPlacementOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
+import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.EdgeDefinition;
 import dev.themisdb.client.generated.ExportFormat;
 import dev.themisdb.client.generated.ForeignKeyDefinition;
@@ -33,6 +35,7 @@ import dev.themisdb.client.generated.IndexType;
 import dev.themisdb.client.generated.Placement;
 import dev.themisdb.client.generated.QueryConsistency;
 import dev.themisdb.client.generated.QueryView;
+import dev.themisdb.client.generated.SearchOperator;
 import dev.themisdb.client.generated.VectorMetric;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -306,6 +309,36 @@ final class Arguments {
     take("text_attributes", value -> builder.textAttributes(texts(value)));
     take("analyzer", value -> builder.analyzer(value.textValue()));
     return builder.build();
+  }
+
+  SearchOptions textSearchOptions() {
+    SearchOptions.Builder builder = SearchOptions.builder();
+    take("fields", value -> builder.fields(weights(value)));
+    take("analyzer", value -> builder.analyzer(value.textValue()));
+    take("operator", value -> builder.operator(SearchOperator.of(value.textValue())));
+    take("typos", value -> builder.typos(value.booleanValue()));
+    take("prefix", value -> builder.prefix(value.booleanValue()));
+    take("synonyms", value -> builder.synonyms(value.valueStream().map(Arguments::texts).toList()));
+    take("stop_words", value -> builder.stopWords(texts(value)));
+    take("filter", value -> builder.filter(members(value)));
+    take("array_matching", value -> builder.arrayMatching(ArrayMatching.of(value.textValue())));
+    take("facets", value -> builder.facets(texts(value)));
+    take("facet_limit", value -> builder.facetLimit(value.intValue()));
+    take("highlight", value -> builder.highlight(value.booleanValue()));
+    take("vector", value -> builder.vector(value.valueStream().map(JsonNode::asDouble).toList()));
+    take("vector_field", value -> builder.vectorField(value.textValue()));
+    take("vector_weight", value -> builder.vectorWeight(value.doubleValue()));
+    take("metric", value -> builder.metric(VectorMetric.of(value.textValue())));
+    take("candidates", value -> builder.candidates(value.intValue()));
+    take("limit", value -> builder.limit(value.intValue()));
+    take("offset", value -> builder.offset(value.intValue()));
+    return builder.build();
+  }
+
+  private static Map<String, Number> weights(JsonNode fields) {
+    Map<String, Number> weights = new LinkedHashMap<>();
+    members(fields).forEach((path, weight) -> weights.put(path, weight.numberValue()));
+    return weights;
   }
 
   SampleFieldsOptions sampleOptions() {

@@ -183,6 +183,13 @@ final class SyncOps {
     if (op.endsWith("_index") || op.endsWith("_indexes")) {
       return indexes(client, op, args, options);
     }
+    if (op.equals("search")) {
+      String collection = args.text("collection");
+      String query = args.text("query");
+      var extra = args.textSearchOptions();
+      args.done();
+      return () -> client.search(collection, query, extra, options);
+    }
     if (op.equals("vector_search")) {
       var embedding = args.numbers("embedding");
       var extra = args.searchOptions();
