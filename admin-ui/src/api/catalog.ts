@@ -61,6 +61,13 @@ export const schemaQuery = (path: CollectionPath) =>
       orNull(call("get", "/namespaces/{namespace}/collections/{collection}/schema", { path }), "schema_not_found"),
   });
 
+export const indexesQuery = (path: CollectionPath) =>
+  queryOptions({
+    queryKey: ["indexes", path],
+    queryFn: async () =>
+      (await call("get", "/namespaces/{namespace}/collections/{collection}/indexes", { path })).items,
+  });
+
 export const fieldsQuery = (path: CollectionPath) =>
   queryOptions({
     queryKey: ["fields", path],

@@ -39,14 +39,14 @@ export function withParameters(link: string, parameters: URLSearchParams): strin
   return parameters.size > 0 ? `${link}?${parameters.toString()}` : link;
 }
 
-/** Replaces some parameters of the current route; an empty list removes one. */
-export function setParameters(changes: Record<string, readonly string[]>): void {
+/** Replaces some parameters of the current route; an empty list removes one. `replace` adds no step to the history. */
+export function setParameters(changes: Record<string, readonly string[]>, how: "assign" | "replace" = "assign"): void {
   const parameters = new URLSearchParams(/\?.*/.exec(location.hash)?.[0]);
   for (const [name, values] of Object.entries(changes)) {
     parameters.delete(name);
     for (const value of values) parameters.append(name, value);
   }
-  location.hash = withParameters(href(...segmentsOf(location.hash)), parameters);
+  location[how](withParameters(href(...segmentsOf(location.hash)), parameters));
 }
 
 export const documentHref = (namespace: string, collection: string, key: string): string =>

@@ -15,10 +15,12 @@ import { Documents } from "./documents/Documents";
 import { Fields } from "./Fields";
 import { Indexes } from "./Indexes";
 import { Schema } from "./Schema";
+import { Search } from "./search/Search";
 import { Size } from "./Size";
 
 const SECTIONS = [
     ["Documents", Documents],
+    ["Search", Search],
     ["Fields", Fields],
     ["Indexes", Indexes],
     ["Schema", Schema],

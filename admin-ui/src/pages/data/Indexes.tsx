@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
-import type { CollectionPath } from "@/api/catalog";
+import { type CollectionPath, indexesQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { RemoteData, MissingNodes } from "@/ui/RemoteData";
 import { Check, Choice, Input } from "@/ui/controls";
@@ -274,8 +274,7 @@ function Actions({ place, index }: { place: CollectionPath; index: Api["Index"] 
 export function Indexes({ place }: { place: CollectionPath }) {
     const manages = useRights().manage(place.namespace);
     const query = useQuery({
-        queryKey: ["indexes", place],
-        queryFn: async () => (await call("get", INDEXES, { path: place })).items,
+        ...indexesQuery(place),
         refetchInterval: ({ state }) => (state.data?.some((index) => index.state === "building") ? 1000 : POLL_MS),
     });
     const columns: Column<Api["Index"]>[] = [
