@@ -270,7 +270,7 @@
 
 - name: query-without-its-session
   about: A query that a replica may serve omits the session token.
-  file: queries.ts
+  file: calls.ts
   find: "headers[SESSION_HEADER] = seen;"
   replace: "void seen;"
   cases:

@@ -351,7 +351,7 @@
 
 - name: query-without-its-session
   about: Replica queries omit the session token.
-  file: themis/queries.py
+  file: themis/calls.py
   find: "            headers[HEADER] = seen\n"
   replace: "            pass\n"
   cases:
