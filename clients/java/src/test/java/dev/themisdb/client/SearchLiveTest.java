@@ -95,7 +95,7 @@ class SearchLiveTest {
     var options =
         SearchOptions.builder().facets(List.of("price")).vector(new float[] {0, 1}).build();
     assertEquals(Map.of("price", List.of()), notes.search("", options).facets());
-    var price = new BigDecimal("19.95");
+    var price = new BigDecimal("19.000000000000000000001");
     notes.put("a", Map.of("price", price, "embedding", List.of(0, 1)));
     var found = notes.search("", options);
     assertEquals(notes.find(Map.of()), documents(found));
