@@ -45,7 +45,7 @@ _MATCHED_FRACTION_MAX: Final = 0.1
 _FIRST_BATCH: Final = 10
 """The size of the first batch of best matches; later batches double."""
 _UNRANKED_BATCH: Final = 32
-"""The same for matches that are unranked or tied; later batches quadruple."""
+"""The same for matches that are unranked or tied."""
 _SCORE_TOLERANCE: Final = 1e-9
 """The rounding error that summation order can cause, relative to the highest score."""
 _DENSE_FRACTION: Final = 1 / 16
@@ -273,7 +273,7 @@ def _growing(keys: Keys) -> Iterator[Keys]:
     start, size = 0, _UNRANKED_BATCH
     while start < len(keys):
         yield keys[start : start + size]
-        start, size = start + size, 4 * size
+        start, size = start + size, 2 * size
 
 
 class FieldStatistics:

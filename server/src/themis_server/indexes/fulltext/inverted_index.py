@@ -316,7 +316,7 @@ class _MergedChunk:
         self._order = kept[np.concatenate(terms)[kept].argsort(kind="stable")]
 
     def postings(self) -> IntArray:
-        return self._postings.take(self._order, axis=0)
+        return np.asarray(self._postings.take(self._order, axis=0))
 
     def positions(self) -> IntArray:
         counts = self._postings[:, 1].astype(np.int64)

@@ -201,7 +201,7 @@ def _synonyms(stems: list[str], options: SearchOptions) -> Iterator[tuple[int, T
 def search_box(run: Run, text: Any, options: Any) -> SearchBox:
     """Return the parsed arguments of MATCH_TEXT or HIGHLIGHT, which each document repeats; raises `QueryError`."""
     known: list[tuple[Any, Any, SearchBox]] = run.shared(SearchBox, list)
-    for earlier_text, earlier_options, box in reversed(known):
+    for earlier_text, earlier_options, box in known[::-1]:
         if earlier_text == text and earlier_options == options:
             return box
     box = SearchBox(_checked_text(text), _checked_options(options))
