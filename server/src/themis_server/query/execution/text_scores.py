@@ -25,7 +25,11 @@ _CACHED_MAX: Final = 64
 
 def cached_tokenizer(run: Run) -> Tokenizer:
     """Return `tokenize` with a cache, since a filter and a score read the same texts in turn."""
-    return run.shared(tokenize, lambda: lru_cache(_CACHED_MAX)(tokenize))
+    return run.shared(tokenize, _new_tokenizer)
+
+
+def _new_tokenizer() -> Tokenizer:
+    return lru_cache(_CACHED_MAX)(tokenize)
 
 
 def relevance(run: Run, formula: RelevanceFormula, scored: list[list[Any]]) -> float:

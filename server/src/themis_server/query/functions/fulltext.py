@@ -6,7 +6,9 @@ and stem. `identity` uses a value as it is.
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Callable
+from functools import lru_cache
+from typing import Any, Final
 
 from themis_server.indexes.fulltext.analyzers import (
     ANALYZERS,
@@ -29,6 +31,8 @@ from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.relevance import FACTOR_MAX, RRF_K, RelevanceFormula, reciprocal_rank_fusion
 
+_CACHED_TEXTS: Final = 8
+
 
 @function(
     "TOKENS",
@@ -42,7 +46,13 @@ def tokens(run: Run, text: Any, analyzer: Any = IDENTITY) -> Any:
     """Return the terms that an analyzer produces for a string, or for each string in an array."""
     if analyzer.__class__ is not str:
         return warn_invalid(run, "TOKENS", "the analyzer name must be a string")
+    if text.__class__ is str:  # usually the same for every document, and IN then reuses its set of the terms
+        return run.shared(tokens, _new_token_cache)(text, analyzer)
     return _tokens(run, text, check_analyzer(analyzer))
+
+
+def _new_token_cache() -> Callable[[str, str], list[str]]:
+    return lru_cache(_CACHED_TEXTS)(lambda text, analyzer: query_terms(text, check_analyzer(analyzer)))
 
 
 def _tokens(run: Run, text: Any, analyzer: str) -> Any:
@@ -87,6 +97,8 @@ def words(run: Run, value: Any, analyzer: Any, with_unaccented: Any = True, with
     if not to_bool(with_unaccented):
         return [word for text in strings_in(value) for word in query_terms(text, check_analyzer(analyzer))]
     words_of = cached_tokenizer(run)
+    if value.__class__ is str:
+        return index_terms(value, check_analyzer(analyzer), words_of)
     return [word for text in strings_in(value) for word in index_terms(text, check_analyzer(analyzer), words_of)]
 
 
