@@ -87,8 +87,8 @@ def test_every_answer_of_a_replica_says_whose_and_up_to_which_version(spec: Spec
 
 
 def is_query(operation: Operation) -> bool:
-    """Whether it runs as a query, as the operations on a filter do."""
-    return operation.tag == QUERIES or operation.success.model == "QueryResult"
+    """Whether it runs as a query, as the operations on a filter and searches do."""
+    return operation.tag == QUERIES or operation.success.model in ("QueryResult", "SearchResponse")
 
 
 def may_lag(operation: Operation) -> bool:
