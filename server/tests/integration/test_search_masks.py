@@ -52,6 +52,8 @@ def scanned(db, text: str, **params):
         f"{MATCHES} FILTER a.meta.owner == @owner {BEST}",
         f"{MATCHES} AND a.meta.owner == @owner RETURN a.n",
         f"FOR a IN articles FILTER a.meta.owner IN [@owner] && a.brand != 'b0' {NEAREST}",
+        f"{MATCHES} FILTER a.meta.owner == @owner || a.n == 7 || a.meta.absent[0] > a.brand {BEST}",
+        f"FOR a IN articles FILTER a.meta.owner == @owner || a.n IN [500, 501] && a.brand == 'b0' || a.no {NEAREST}",
         f"FOR owner IN [@owner, 0] RETURN (FOR a IN articles FILTER a.meta.owner == owner {NEAREST})",
     ],
 )
@@ -77,7 +79,17 @@ def test_totals_and_facets_read_no_documents(db):
         rows = db.query(facets, least=least)
         assert (dict(rows), read(rows)) == (brands, 0)
         total = db.query(f"RETURN LENGTH({MATCHES} RETURN a)")
+        nothing = db.query(f"{MATCHES} SORT BM25(a) DESC LIMIT 0 RETURN a")
+        assert (nothing, read(nothing)) == ([], 0)
         assert (total, read(total)) == ([sum("fox" in one["body"] for one in documents)], 0)
+
+
+@pytest.mark.parametrize("fields", ["a.brand", "[a.brand, a.body]"])
+def test_a_facet_of_a_searched_attribute_reads_no_documents(db, fields):
+    facet = f"FOR a IN articles SEARCH MATCH_TEXT({fields}, @q) COLLECT b = a.brand WITH COUNT INTO n RETURN [b, n]"
+    db.query(facet, q="b1")
+    rows = db.query(facet, q="b2")
+    assert (rows, read(rows)) == ([["b2", COUNT // 4]], 0)
 
 
 def test_a_hybrid_search_among_the_keys_of_a_traversal_reads_little_more_than_that(db):

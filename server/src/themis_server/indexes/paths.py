@@ -1,6 +1,7 @@
 """Attribute paths in derived files: how one is named, and how its value is read from stored entities.
 
-A top-level attribute is named by itself. Any other path is named by the JSON array of its steps.
+A top-level attribute is named by itself. Any other path is named by the JSON array of its steps, and a tuple
+of paths by an array with the array of their names.
 """
 
 from __future__ import annotations
@@ -35,6 +36,11 @@ def path_name(path: Sequence[PathStep]) -> str:
     return first if len(path) == 1 and is_plain(first) else msgspec.json.encode(path).decode()
 
 
+def tuple_name(*names: str) -> str:
+    """Return the name of the array of the values at several paths; that of a single path stays."""
+    return names[0] if len(names) == 1 else msgspec.json.encode([names]).decode()
+
+
 def path_label(name: str) -> str:
     """Return a path as a query would spell it."""
     first, *rest = _parse(name)
@@ -60,7 +66,9 @@ class PathReader:
     """Reads the values that AQL gives some paths. It decodes only the objects and arrays on the way."""
 
     def __init__(self, names: Sequence[str]) -> None:
-        paths = list(map(_parse, names))
+        groups = [msgspec.json.decode(name)[0] if name.startswith("[[") else [name] for name in names]
+        paths = [_parse(name) for group in groups for name in group]
+        self._sizes = list(map(len, groups)) if len(paths) > len(names) else None
         attributes = list(dict.fromkeys([str(path[0]) for path in paths]))
         self._paths = [(attributes.index(str(path[0])), path[1:]) for path in paths]
         self._texts = text_reader(attributes).scan([]).columns
@@ -68,7 +76,11 @@ class PathReader:
     def columns(self, stored: Iterable[bytes]) -> Sequence[Sequence[bytes]]:
         """Return for each path its raw JSON in each entity; `null` where it is missing."""
         texts = self._texts(stored)
-        return [[_text_at(text, rest) for text in texts[at]] if rest else texts[at] for at, rest in self._paths]
+        found = [[_text_at(text, rest) for text in texts[at]] if rest else texts[at] for at, rest in self._paths]
+        if self._sizes is None:
+            return found
+        groups = [[found.pop(0) for _ in range(size)] for size in self._sizes]
+        return [[b"[%b]" % b",".join(row) for row in zip(*one, strict=True)] if one[1:] else one[0] for one in groups]
 
     def row(self, stored: bytes) -> list[Any]:
         """Return the decoded value of each path in one entity."""

@@ -11,8 +11,8 @@ from themis import ThemisClient
 pytestmark = pytest.mark.slow
 
 COUNT = 6000
-LOAD = """FOR n IN 1..@count INSERT {n, title: n % 1000 ? ["red shirt", "shirt red", "blue shirt"][n % 3] : "red"}
-INTO shirts"""
+LOAD = """FOR n IN 1..@count INSERT {n, code: n % 97,
+  title: n % 1000 ? ["red shirt", "shirt red", "blue shirt"][n % 3] : "red"} INTO shirts"""
 PAGE = "FOR s IN shirts SEARCH {} SORT BM25(s) DESC LIMIT @offset, @limit RETURN [s.n, BM25(s)]"
 REDS = [n for n in range(1, COUNT + 1) if n % 3 < 2 or n % 1000 == 0]
 MATCHES = {
@@ -20,6 +20,7 @@ MATCHES = {
     "MATCH_TEXT(s.title, 'shrit -blue')": [n for n in REDS if n % 1000],
     "MATCH_TEXT(s.title, '\"shirt red\"')": [n for n in REDS if n % 1000 and n % 3 == 1],
     "ANALYZER(STARTS_WITH(s.title, 're'), 'text_en')": REDS,
+    "MATCH_TEXT(s.title, 'red') FILTER s.n < 20 || s.code == 7": [n for n in REDS if n < 20 or n % 97 == 7],
 }
 
 

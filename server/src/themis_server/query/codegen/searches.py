@@ -56,14 +56,15 @@ def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
     write, scan, found = blocks.write, site.scan, ""
     value, parameter = Variable(-1 - scan.variable.id, "value"), write.name("t")
     write.bindings[value.id] = LocalBinding(parameter)
-    for keys, condition in path_predicates(site, value, path_label(scan.knn.attribute) if scan.knn else ""):
+    for paths, condition in path_predicates(site, value, path_label(scan.knn.attribute) if scan.knn else ""):
         blocks.read(condition, in_loop=False)
-        path = ", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in keys])
+        keys = [", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in one]) for one in paths]
+        name = write.once(f"search_column([{'], ['.join(keys)}])")
         test = write.outline(partial(write.truth, condition), parameter)
         if write.scatters and (sent := predicate_pushdown(condition, value)) is not None:
             values = ", ".join(map(write.value, sent.values))
             test = f"{write.constant(PortablePredicate)}({test}, {write.constant(sent.text)}, [{values}])"
-        found += f"({write.once(f'search_path({path})')}, {test}), "
+        found += f"({name}, {test}), "
     return found
 
 
@@ -78,13 +79,12 @@ def _columns(blocks: BlockWriter, site: SearchSite) -> tuple[str | None, ...] | 
     ]
     needed = projections_of([use for step in others for use in variable_uses(step)]).get(document, Projection()).fields
     texts = [projections_of(variable_uses(one))[document].fields for one in decided]
-    # Only an aggregation is worth a column file, and none is worth one of all the texts.
-    if needed and not (isinstance(later[len(site.body)], Collect) and not any(map(needed.issuperset, texts))):
+    if needed and not isinstance(later[len(site.body)], Collect):  # only an aggregation is worth a column file
         return None
     if not all(map(is_plain, needed)):
         return None
     for condition, names in zip(decided, texts, strict=True):
-        blocks.matched[id(condition)] = (
-            f"{entity.attribute(min(names - needed))} is not {blocks.write.constant(MATCHED)} and "
-        )
+        if unread := names - needed:  # otherwise the filter runs on the columns
+            marker = entity.attribute(min(unread))
+            blocks.matched[id(condition)] = f"{marker} is not {blocks.write.constant(MATCHED)} and "
     return tuple([name if name in needed else None for name in entity.positions])

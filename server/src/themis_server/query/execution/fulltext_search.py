@@ -69,7 +69,7 @@ def ranked_fulltext_scan(
     """
     if where is None or (condition := _QueryDecoder(loop.run).decode(query)) is None:
         return None
-    if condition is NOTHING:
+    if condition is NOTHING or demand.rows <= 0:
         return iter(())
     name, k, b = formula
     term_weights = [one for clause, boost in weights for one in boosted(decode_clause(loop.run, clause).weights, boost)]

@@ -7,7 +7,7 @@ from functools import partial
 from itertools import chain
 from typing import Any, Final
 
-from themis_server.indexes.paths import path_name, path_step
+from themis_server.indexes.paths import path_name, path_step, tuple_name
 from themis_server.query.execution.index_scan import count_lookups, read_until
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.execution.scan import Read, uuids_of
@@ -66,6 +66,6 @@ class SearchLoop:
         return self.read(page)
 
 
-def search_path(*keys: tuple[str | int, bool]) -> str:
-    """Return the name of a path, given each of its keys and whether that is a bind parameter."""
-    return path_name([path_step(key) if is_parameter else key for key, is_parameter in keys])
+def search_column(*paths: Sequence[tuple[str | int, bool]]) -> str:
+    """Return the name of some paths, given each of their keys and whether that is a bind parameter."""
+    return tuple_name(*[path_name([path_step(key) if is_bound else key for key, is_bound in keys]) for keys in paths])

@@ -1,10 +1,9 @@
-"""Finds the filters after a search that depend on one attribute path each, so that a column file can decide them."""
+"""Finds the filters after a search that a column file can decide."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from itertools import takewhile
 from typing import Final, NamedTuple
 
 from themis_server.indexes.paths import path_step
@@ -24,9 +23,9 @@ Keys = tuple[Literal | Parameter, ...]
 
 
 class PathPredicate(NamedTuple):
-    """A condition on the value at a path, for which a variable stands."""
+    """A condition on a variable, which stands for the value at one path or the array of the values at several."""
 
-    keys: Keys
+    paths: Sequence[Keys]
     condition: Node
 
 
@@ -34,16 +33,20 @@ def path_predicates(site: SearchSite, value: Variable, vectors: str = "") -> Ite
     """Yield the predicates that may be tested on any value. Those on the path spelled `vectors` are left out."""
     document = site.scan.variable
     for condition in site.conditions:
-        paths = list(_paths(condition, document))
-        columns = takewhile(lambda keys: len(set(keys)) == 1, zip(*paths, strict=False))
-        shared = tuple([keys[0] for keys in columns])
-        if not shared or not isinstance(first := shared[0], Literal) or first.value in SYSTEM_ATTRIBUTES:
+        paths = list(dict.fromkeys(_paths(condition, document)))
+        values: dict[Keys | None, Node] = {
+            keys: Index(value, Literal(at)) if len(paths) > 1 else value for at, keys in enumerate(paths)
+        }
+        if not paths or not all(_has_column(keys, vectors) for keys in paths):
             continue
-        if vectors == ".".join([str(getattr(key, "value", "")) for key in shared]):
-            continue
-        test = _substituted(condition, document, shared, value)
+        test = _substituted(condition, document, values)
         if is_pure(test) and site.is_known(test) and not needs_element(test) and _is_quiet(test):
-            yield PathPredicate(shared, test)
+            yield PathPredicate(paths, test)
+
+
+def _has_column(keys: Keys, vectors: str) -> bool:
+    is_stored = bool(keys) and isinstance(keys[0], Literal) and keys[0].value not in SYSTEM_ATTRIBUTES
+    return is_stored and vectors != ".".join([str(getattr(key, "value", "")) for key in keys])
 
 
 def _keys(node: Node, document: Variable) -> Keys | None:
@@ -72,10 +75,8 @@ def _paths(node: Node, document: Variable) -> Iterator[Keys]:
             yield from _paths(child, document)
 
 
-def _substituted(node: Node, document: Variable, keys: Keys, value: Variable) -> Node:
-    if _keys(node, document) == keys:
-        return value
-    return map_children(node, lambda child: _substituted(child, document, keys, value))
+def _substituted(node: Node, document: Variable, values: Mapping[Keys | None, Node]) -> Node:
+    return values.get(_keys(node, document)) or map_children(node, lambda one: _substituted(one, document, values))
 
 
 def _is_quiet(test: Node) -> bool:
