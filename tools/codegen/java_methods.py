@@ -18,7 +18,7 @@ from themis.patterns import rule_of
 from tools.codegen.ir import Api, Named, Operation, Scalar
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options
-from tools.codegen.java_text import component_name, constant_name, file_head, javadoc, listed, quoted, running
+from tools.codegen.java_text import assigned, component_name, constant_name, file_head, javadoc, listed, quoted, running
 from tools.codegen.methods import Argument, Method, Place, read_methods
 
 __all__ = ["JavaMethod", "client_source", "emit_java_methods"]
@@ -268,7 +268,7 @@ class JavaMethod:
     def _request(self, form: Sequence[Option], options: str, collection: str) -> tuple[list[str], list[str]]:
         """The statements that build the request, and the arguments of its wrapper."""
         constant = constant_name(self.operation.operation_id, "operationId")
-        lines = [f"    var request = new RequestBuilder(Operation.{constant}, {options});"]
+        lines = [assigned("var request", f"new RequestBuilder(Operation.{constant}, {options})", "    ")]
         switches = []
         for argument in self.method.arguments:
             option = self._option(argument)

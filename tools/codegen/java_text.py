@@ -132,6 +132,12 @@ def _component(item: str, indent: str, room: int) -> str:
     return f"{indent}{glue.join(pieces)}"
 
 
+def assigned(target: str, value: str, indent: str) -> str:
+    """An assignment, broken after its `=` if it is too long."""
+    line = f"{indent}{target} = {value};"
+    return line if len(line) <= LINE_LENGTH else f"{indent}{target} =\n{indent}    {value};"
+
+
 def running(flow: str, indent: str) -> str:
     """A statement that runs a flow and returns what it comes to, broken at the places where lines may end."""
     begin, arrow = f"{indent}return run(", "() ->"

@@ -181,7 +181,8 @@ abstract class AsyncHandleSeriesCalls extends AsyncHandleFileCalls {
       List<String> aggregates,
       CreateDownsamplingRuleOptions arguments,
       CallOptions options) {
-    var request = new RequestBuilder(Operation.CREATE_DOWNSAMPLING_RULE, options.within(namespace()));
+    var request =
+        new RequestBuilder(Operation.CREATE_DOWNSAMPLING_RULE, options.within(namespace()));
     request.member("collection", name(), RequestBuilder.NAME);
     request.member("into", into, RequestBuilder.NAME);
     request.member("every", every, null);
