@@ -56,8 +56,8 @@ class SearchOptions(msgspec.Struct, frozen=True, forbid_unknown_fields=True, ren
     prefix: bool = True
     synonyms: list[list[str]] = []
     stop_words: list[str] = []
-    fragment_size: Annotated[int, msgspec.Meta(ge=0)] = 200
-    fragments: Annotated[int, msgspec.Meta(ge=1)] = 3
+    fragment_size: Annotated[float, msgspec.Meta(ge=0, multiple_of=1)] = 200
+    fragments: Annotated[float, msgspec.Meta(ge=1, multiple_of=1)] = 3
 
 
 @dataclass
