@@ -124,6 +124,7 @@ def test_a_top_ten_reads_few_documents(shop: Asking, products: list[Any], where:
     facets = ["brand", "tags"]
     wait_for(lambda: reads(facets=facets, limit=0) == 0, "totals and facets from the derived files")
     assert reads(facets=facets, highlight=True) <= 200
+    reads(vector=[4, 3, 2, 1])  # the first search by vector has no index yet
     assert reads(facets=facets, vector=[1, 2, 3, 4]) <= 200
 
 
