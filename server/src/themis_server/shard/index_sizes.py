@@ -147,7 +147,8 @@ def size_of_entries(extractor: EntryExtractor, uuid: bytes, stored: bytes | None
 def size_of_segment_row(dimensions: int, text_bytes: int) -> int:
     """Return the bytes of an entity in a vector index, even if it has no vector; without `dimensions`, a full-text one.
 
-    The postings of a text are about as large as the text.
+    The postings of a text are about as large as the text. Positions and unstemmed words are not counted, so that no
+    upgrade puts a tenant over its quota.
     """
     return _SEGMENT_ROW_BYTES + (_DIMENSION_BYTES * dimensions or text_bytes)
 

@@ -84,7 +84,8 @@ def test_the_estimate_of_a_search_index_is_near_its_segment(form, field, dimensi
         form, [[(n.to_bytes(segments.KEY_BYTES), one) for n, one in enumerate(stored)]], segments.NO_KEYS, out
     )
     estimate = sum(index_sizes.size_in_segments((field,), dimensions, one) for one in stored)
-    assert estimate == pytest.approx(sum(map(len, out.sections)), rel=tolerance)
+    positions = 0 if dimensions else 4 * 50 * 300  # which do not count as usage
+    assert estimate == pytest.approx(sum(map(len, out.sections)) - positions, rel=tolerance)
 
 
 async def test_a_few_long_values_count_exactly_and_only_in_the_shard_that_owns_them(monkeypatch):
