@@ -351,8 +351,8 @@ class VectorQuery(NamedTuple):
 
     @property
     def where(self) -> SearchFilter:
-        """The `predicates` and `uuids`."""
-        return SearchFilter(self.predicates, self.uuids)
+        """The `predicates`, `uuids` and `limit`."""
+        return SearchFilter(self.predicates, self.uuids, limit=self.limit)
 
 
 class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):

@@ -247,8 +247,10 @@ class MergedTextIndex:
                 continue
             # A page extends to the end of a tie, which may hold a large part of the collection.
             is_tied = scores[positions] == scores[positions].min()
-            for keys in (self._keys(found[positions[~is_tied]]), *_growing(self._keys(found[positions[is_tied]]))):
-                yield self._entities(mask, keys)
+            yield self._entities(mask, self._keys(found[positions[~is_tied]]))
+            for keys in map(mask.select, _growing(self._keys(found[positions[is_tied]]))):
+                for start in range(0, len(keys), _UNRANKED_BATCH):
+                    yield entities_at(self._view, key_list(keys[start : start + _UNRANKED_BATCH]))
 
     def _keys(self, rows: Rows) -> Keys:
         return sorted_keys(self._segments, rows)

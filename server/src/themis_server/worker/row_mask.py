@@ -33,6 +33,8 @@ class SearchMask:
         self.splits_ties = where.splits_ties
         self._find_columns = find_columns
         self._untested_left = _UNTESTED_SHARE_MAX if is_shared else _UNTESTED_MAX
+        if 2 * where.limit > _UNTESTED_MAX:  # it will hardly end within those
+            self._untested_left = 0
         self._test: Callable[[Keys], Keys] | None = None
 
     @property
