@@ -77,6 +77,8 @@ class SearchBox:
         self.options = options
         self._phrases: list[_Word] = []
         self._excluded: list[_Word] = []
+        self.typo_words = 0
+        """How many words are long enough for a typo."""
         self._clauses: dict[tuple[str, ...], TextClause] = {}
         typed: list[str] = []
         is_open = False
@@ -101,11 +103,11 @@ class SearchBox:
         kept = [at for at, word in enumerate(typed) if word not in stop_words]
         if not kept and not self._phrases:
             kept = list(range(len(typed)))
-        typo_words = TYPO_WORDS_MAX if options.typos else 0
         for at in kept if options.typos or options.prefix else ():
             spelling = term_cache(unstemmed(options.analyzer))[typed[at]][0]
-            has_typos = typo_words > 0 and len(spelling) >= _TYPO_LENGTHS[0] and not any(map(str.isdigit, spelling))
-            typo_words -= has_typos
+            has_typos = options.typos and len(spelling) >= _TYPO_LENGTHS[0] and not any(map(str.isdigit, spelling))
+            self.typo_words += has_typos
+            has_typos &= self.typo_words <= TYPO_WORDS_MAX
             is_prefix = has_prefix and at == len(typed) - 1
             words[at].spellings = dict(_spellings(spelling, has_typos=has_typos, is_prefix=is_prefix))
         return [words[at] for at in kept]
@@ -205,6 +207,9 @@ def search_box(run: Run, text: Any, options: Any) -> SearchBox:
         if earlier_text == text and earlier_options == options:
             return box
     box = SearchBox(_checked_text(text), _checked_options(options))
+    if box.typo_words > TYPO_WORDS_MAX:
+        problem = f"typos are tolerated in only {TYPO_WORDS_MAX} of {box.typo_words} words"
+        run.warn(Number.BAD_PARAMETER, f"text search: {problem}; shorten the text, or set typos to false")
     known[:] = [*known[-_CACHED_MAX:], (text, options, box)]
     return box
 

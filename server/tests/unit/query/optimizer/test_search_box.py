@@ -90,6 +90,15 @@ def test_a_correction_counts_fully_only_for_an_unknown_word() -> None:
         assert search(RANKED, known, q="zebar grass ", o={})[::4] == ["known", "rare"]
 
 
+@pytest.mark.parametrize(
+    ("before", "typos", "found", "warnings"), [(31, True, 1, 0), (32, True, 0, 1), (32, False, 0, 0)]
+)
+def test_a_text_with_too_many_words_for_typos_warns(before, typos, found, warnings) -> None:
+    statement = Statement(RANKED, {"q": "zzzz " * before + "gardne ", "o": {"typos": typos}})
+    result = execute_query(statement, store(PRODUCTS, has_words=True), now_ms=NOW_MS, random=Random(7))
+    assert (len(list(result.rows)), len(result.run.warnings)) == (found, warnings)
+
+
 def test_a_search_needs_paths_and_takes_its_analyzer() -> None:
     with pytest.raises(QueryError, match="needs paths"):
         search("FOR d IN texts SEARCH MATCH_TEXT(LOWER(d.title), 'a') RETURN d")
@@ -128,7 +137,10 @@ def assert_finds(condition: str, bodies: list[list[list[str]]], holds, **params)
 @example(bodies=[[["kcbbb"]], [["cbbbk"]]], word="cbkbbb", edits=2)
 def test_fuzzy_matches_are_those_of_single_edits(bodies, word, edits) -> None:
     near = within(word, edits)
-    holds = lambda body: any(near.intersection(text) for text in body)  # noqa: E731
+
+    def holds(body):
+        return any(near.intersection(text) for text in body)
+
     assert_finds("LEVENSHTEIN_MATCH(d.body, @w, @e)", bodies, holds, w=word, e=edits)
 
 
@@ -156,7 +168,9 @@ def test_typos_and_the_prefix_follow_the_model(bodies, words, needs_all) -> None
         starts = tuple(near if len(words[at]) >= 5 else words[at : at + 1]) if is_last else ()
         return any(word in near or word.startswith(starts) for text in body for word in text)
 
-    holds = lambda body: (all if needs_all else any)(has(body, at) for at in range(len(words)))  # noqa: E731
+    def holds(body):
+        return (all if needs_all else any)(has(body, at) for at in range(len(words)))
+
     options = {"operator": "and" if needs_all else "or"}
     assert_finds("MATCH_TEXT(d.body, @q, @o)", bodies, holds, q=" ".join(words), o=options)
 
