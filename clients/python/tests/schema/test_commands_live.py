@@ -16,7 +16,7 @@ import msgspec
 import pytest
 
 from clients.python.tests.schema.random_schemas import assert_matches, random_files
-from themis import ThemisClient
+from themis import EdgeDefinition, ForeignKeyDefinition, ThemisClient
 from themis.cli import main
 from themis.schema.file_format import SchemaFile
 from themis.schema.file_plan import FilePlan
@@ -189,6 +189,43 @@ def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project
     assert db.collection("old").get("k") == {}
     project.schema("apply", "collections: {old: drop}", "--partial", "--allow-drop")
     assert [one.name for one in db.list_collections()] == ["a"]
+
+
+def test_system_collections_are_neither_dumped_nor_dropped(project: Project) -> None:
+    db, unfinished = project.db, ["_incomplete.log", "importing_5d41402abc4b", "restoring_5d41402a_0_log"]
+    project.schema("apply", TABLES)
+    for name in (*unfinished, "_own"):
+        db.create_collection(name, "document")
+    assert db.next_value("invoice") == 1
+
+    assert project.schema("apply", TABLES, "--allow-drop").count("drop collection") == 1
+    assert project.run("schema", "dump") == "collections:\n  log:\n    model: document\n"
+    project.schema("diff", TABLES + "  _sequences: {model: document}\n", "--check")  # as release 0.6 dumped it
+    assert "system collection" in project.schema("apply", TABLES + "  _sequences: drop", "--allow-drop", status=1)
+
+    assert db.next_value("invoice") == 2
+    assert {one.name for one in db.list_collections()} == {*unfinished, "_sequences", "log"}
+
+
+def test_a_definition_that_does_not_hold_is_no_match(project: Project) -> None:
+    db = project.db
+    db.collection("a").put_many({"x": {"n": 1, "b": "absent"}, "y": {"n": 1}})
+    db.collection("b").put("bad", {})
+    db.create_collection("e", "graph")
+    db.query("INSERT {_from: 'a/x', _to: 'a/absent'} INTO e")
+    db.create_index("a", ["n"], name="n", unique=True, wait=False)
+    db.set_schema("a", {}, foreign_keys=[ForeignKeyDefinition(name="of_b", fields=["b"], references="b")])
+    db.set_schema("b", {"required": ["n"]})
+    db.create_graph("g", [EdgeDefinition(collection="e", from_=["a"], to=["a"])], integrity=True)
+    text = project.run("schema", "dump")
+    project.schema("diff", text, "--check", status=3)
+
+    until(lambda: "unfinished" not in project.schema("diff", text))
+    output = project.schema("diff", text, "--check", status=3)
+
+    assert "failed: the index n of a" in output
+    for subject in ("schema of a", "schema of b", "integrity of graph g"):
+        assert f"violated: the {subject}, by 1 " in output
 
 
 @pytest.mark.parametrize("seed", seeds(1 if is_sampled() else 5))

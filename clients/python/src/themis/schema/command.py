@@ -32,7 +32,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     dump = actions.add_parser("dump", help="write the definitions of the namespace")
     dump.add_argument("file", metavar="FILE", nargs="?", default="-", help="file to write (default: standard output)")
     diff = actions.add_parser("diff", help="check a file, and show the steps that apply would take")
-    diff.add_argument("--check", action="store_true", help=f"exit with {DIFFERS} if there are any steps")
+    diff.add_argument("--check", action="store_true", help=f"exit with {DIFFERS} unless the namespace matches the file")
     apply = actions.add_parser("apply", help="make the namespace match a file, and wait for validation")
     add_allow_drop_flag(apply)
     for action in (diff, apply):
@@ -98,11 +98,12 @@ def _plan(client: ThemisClient, options: argparse.Namespace) -> FilePlan:
 
 
 def _diff(client: ThemisClient, options: argparse.Namespace) -> int:
-    steps = _plan(client, options).steps
-    print(_printable("\n".join(map(str, steps))) or f"The namespace {client.namespace} matches {options.file}.")
-    if any(step.is_drop for step in steps):
+    plan = _plan(client, options)
+    lines = [*map(str, plan.steps), *(defect.description for defect in plan.defects)]
+    print(_printable("\n".join(lines)) or f"The namespace {client.namespace} matches {options.file}.")
+    if any(step.is_drop for step in plan.steps):
         print("The steps that drop something need --allow-drop.")
-    return DIFFERS if steps and options.check else 0
+    return DIFFERS if lines and options.check else 0
 
 
 def _apply(client: ThemisClient, options: argparse.Namespace) -> int:

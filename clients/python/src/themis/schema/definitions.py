@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container
 from typing import Any, Final
 
@@ -23,12 +24,16 @@ __all__ = [
     "fetch_collection",
     "fetch_namespace",
     "fetch_schema",
+    "is_system_collection",
     "set_schema",
 ]
 
 MIGRATIONS: Final = "_migrations"
 """The collection in which `themis migrate` keeps its history. It is not part of a schema file."""
 
+_SYSTEM_COLLECTION: Final = re.compile(
+    rf"{MIGRATIONS}|_sequences|_(staged|incomplete)\..+|importing_[0-9a-f]{{12}}|restoring_[0-9a-f]{{8}}_\d+_.+"
+)
 _DEFAULT_OPTIONS: Final = {
     "description": "",
     "cache_max_age_s": 0,
@@ -150,15 +155,26 @@ class NamespaceDefinition(msgspec.Struct, frozen=True):
         return [IndexDefinition(name, "persistent", fields) for name, fields in needed]
 
 
-def fetch_namespace(client: ThemisClient, only: Container[str] | None = None) -> NamespaceDefinition | None:
-    """Fetch the graphs and all or some collections of the client's namespace; None if it does not exist."""
+def is_system_collection(name: str) -> bool:
+    """Whether a collection holds sequences or migrations, or is that of an unfinished copy, import or restore."""
+    return _SYSTEM_COLLECTION.fullmatch(name) is not None
+
+
+def fetch_namespace(
+    client: ThemisClient, only: Container[str] | None = None, *, including: Container[str] = ()
+) -> NamespaceDefinition | None:
+    """Fetch the graphs and collections of the client's namespace; None if it does not exist.
+
+    System collections are left out, unless `only` or `including` names them.
+    """
     try:
         names = [collection.name for collection in client.list_collections()]
     except NamespaceNotFound:
         return None
-    selected = [name for name in names if (name != MIGRATIONS if only is None else name in only)]
+    if only is None:
+        only = {name for name in names if name in including or not is_system_collection(name)}
     return NamespaceDefinition(
-        {name: fetch_collection(client, name) for name in selected},
+        {name: fetch_collection(client, name) for name in names if name in only},
         {graph.name: msgspec.convert(msgspec.to_builtins(graph), GraphDefinition) for graph in client.list_graphs()},
     )
 

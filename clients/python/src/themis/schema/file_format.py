@@ -21,6 +21,7 @@ from themis.schema.definitions import (
     NamespaceDefinition,
     SavedForeignKey,
     SchemaDefinition,
+    is_system_collection,
 )
 from themis.schema.errors import Location, SchemaError, suggestion
 from themis.schema.keywords import KEYWORDS, unknown_keywords
@@ -74,6 +75,9 @@ class SchemaFile:
             graphs = list(_named(file.graphs, ("graphs",)))
             if MIGRATIONS in file.collections:
                 raise SchemaError(f"{MIGRATIONS} belongs to themis migrate; leave it out", ("collections", MIGRATIONS))
+            for value, at in collections:
+                if value == _DROP and is_system_collection(at[-1]):
+                    raise SchemaError(f"{at[-1]} is a system collection, which no file drops; leave it out", at)
             self.mentioned = {at for _, at in collections + graphs}
             self.definition = NamespaceDefinition(
                 {at[-1]: _collection(value, at, file.custom_keywords) for value, at in collections if value != _DROP},

@@ -12,6 +12,7 @@ from themis import BadRequest, NotFound, ThemisClient
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
 from themis.calls import call_operation
 from themis.schema.changes import run_steps
+from themis.schema.defects import find_defects
 from themis.schema.definitions import (
     CollectionDefinition,
     GraphDefinition,
@@ -41,7 +42,7 @@ class FilePlan:
         with file.locating_errors():
             collections = {name: _checked(client, name, one) for name, one in file.definition.collections.items()}
             wanted = self._declared = replace(file.definition, collections=collections)
-            current = fetch_namespace(client)
+            current = fetch_namespace(client, including=collections)
             if current is not None and is_partial:
                 wanted = NamespaceDefinition(
                     self._unmentioned("collections", current.collections) | wanted.collections,
@@ -50,6 +51,8 @@ class FilePlan:
             _check_foreign_keys(wanted)
             _check_graphs(current or NamespaceDefinition({}), wanted)
             self._plan = plan_changes(current, wanted)
+            self.defects, drops = find_defects(client, current or NamespaceDefinition({}), self._declared)
+            self._plan.cleanup.extend(drops)
         self.steps = self._plan.steps
 
     def _unmentioned(self, section: str, entries: dict[str, _T]) -> dict[str, _T]:

@@ -40,6 +40,7 @@ class Step(msgspec.Struct, frozen=True):
     """One change to the catalog.
 
     Attributes:
+        target: What it changes: a graph, a collection, or the `options`, `schema` or `indexes` of one.
         location: The part of a schema file that asks for it.
         details: The values that it adds (+), changes (~) and removes (-).
         is_drop: Whether it removes a collection, an index, a graph or a constraint, even for a moment.
@@ -47,6 +48,7 @@ class Step(msgspec.Struct, frozen=True):
 
     summary: str
     run: Callable[[ThemisClient], object]
+    target: Location = ()
     location: Location = ()
     details: Sequence[str] = ()
     is_drop: bool = False
@@ -72,6 +74,7 @@ def create_collection(name: str, wanted: CollectionDefinition) -> Step:
         f"create {wanted.model} collection {name}",
         lambda client: client.create_collection(name, wanted.model, **options),
         ("collections", name),
+        ("collections", name),
         list(_differences({}, options)),
     )
 
@@ -83,13 +86,19 @@ def alter_options(name: str, old: dict[str, Any], new: dict[str, Any]) -> Iterat
             f"change the options of {name}",
             lambda client: client.alter_collection(name, **changed),
             ("collections", name, "options"),
+            ("collections", name, "options"),
             list(_differences(old, new)),
         )
 
 
 def drop_collection(name: str) -> Step:
     """Drop a collection."""
-    return Step(f"drop collection {name} and all its data", lambda client: client.drop_collection(name), is_drop=True)
+    return Step(
+        f"drop collection {name} and all its data",
+        lambda client: client.drop_collection(name),
+        ("collections", name),
+        is_drop=True,
+    )
 
 
 def alter_schema(name: str, old: SchemaDefinition | None, new: SchemaDefinition | None) -> Iterator[Step]:
@@ -101,6 +110,7 @@ def alter_schema(name: str, old: SchemaDefinition | None, new: SchemaDefinition 
     yield Step(
         f"drop {', '.join(dropped)} of {name}" if dropped else f"set the schema of {name}",
         lambda client: set_schema(client, name, new),
+        ("collections", name, "schema"),
         ("collections", name),
         details,
         is_drop=bool(dropped),
@@ -116,14 +126,20 @@ def create_index(collection: str, index: IndexDefinition) -> Step:
     return Step(
         f"create {index.type} index {index.name} on {collection} ({', '.join(index.fields)})",
         lambda client: client.create_index(collection, **arguments, wait=False),
+        ("collections", collection, "indexes"),
         ("collections", collection, "indexes", index.name),
         list(_differences({}, options)),
     )
 
 
-def drop_index(collection: str, name: str) -> Step:
+def drop_index(collection: str, name: str, *, is_drop: bool = True) -> Step:
     """Drop an index."""
-    return Step(f"drop index {name} of {collection}", lambda client: client.drop_index(collection, name), is_drop=True)
+    return Step(
+        f"drop index {name} of {collection}",
+        lambda client: client.drop_index(collection, name),
+        ("collections", collection, "indexes"),
+        is_drop=is_drop,
+    )
 
 
 def create_graph(name: str, graph: GraphDefinition) -> Step:
@@ -133,13 +149,14 @@ def create_graph(name: str, graph: GraphDefinition) -> Step:
         f"create graph {name}",
         lambda client: client.create_graph(name, **options),
         ("graphs", name),
+        ("graphs", name),
         list(_differences({}, options)),
     )
 
 
 def drop_graph(name: str) -> Step:
     """Drop a graph, and keep its collections."""
-    return Step(f"drop graph {name}", lambda client: client.drop_graph(name), is_drop=True)
+    return Step(f"drop graph {name}", lambda client: client.drop_graph(name), ("graphs", name), is_drop=True)
 
 
 def _constraints(schema: SchemaDefinition | None) -> set[str]:

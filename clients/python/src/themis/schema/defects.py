@@ -1,0 +1,60 @@
+"""Finds the definitions that a namespace has, but that do not hold: they are violated, failed or unfinished."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from themis import ThemisClient
+from themis._generated.models import CollectionSchema, Graph
+from themis.schema import steps
+from themis.schema.definitions import NamespaceDefinition
+from themis.schema.errors import Location
+from themis.schema.steps import Step
+
+__all__ = ["Defect", "Defects", "find_defects"]
+
+_EXAMPLES_MAX: Final = 3
+
+
+class Defect(NamedTuple):
+    """A definition that does not hold. For `target` see `Step`."""
+
+    description: str
+    target: Location
+
+
+class Defects(NamedTuple):
+    """What does not hold, and the steps that drop the failed indexes which are not wanted."""
+
+    found: list[Defect]
+    drops: list[Step]
+
+
+def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: NamespaceDefinition) -> Defects:
+    """Examine the existing ones among the wanted collections and graphs."""
+    defects = Defects([], [])
+    for name in [name for name in wanted.collections if name in current.collections]:
+        declared, target = {index.name for index in wanted.collections[name].indexes}, ("collections", name, "indexes")
+        for index in [index for index in client.list_indexes(name) if index.state != "ready"]:
+            if index.state != "failed":
+                defects.found.append(Defect(f"unfinished: the index {index.name} of {name} is being built", target))
+                continue
+            reason = f": {index.error.detail}" if index.error else ""
+            defects.found.append(Defect(f"failed: the index {index.name} of {name}{reason}", target))
+            if index.name not in declared:
+                has_effect = not index.unique or index.progress == 1  # unlike a unique index that was never built
+                defects.drops.append(steps.drop_index(name, index.name, is_drop=has_effect))
+        if current.collections[name].schema is not None:
+            defects.found.extend(_of(client.get_schema(name), f"the schema of {name}", ("collections", name, "schema")))
+    for name in [name for name in wanted.graphs if name in current.graphs and current.graphs[name].integrity]:
+        defects.found.extend(_of(client.get_graph(name), f"the integrity of graph {name}", ("graphs", name)))
+    return defects
+
+
+def _of(status: CollectionSchema | Graph, subject: str, target: Location) -> Iterator[Defect]:
+    if status.state == "violated":
+        examples = ", ".join((status.violating or [])[:_EXAMPLES_MAX])
+        yield Defect(f"violated: {subject}, by {status.violations:,} of the documents, such as {examples}", target)
+    elif status.state != "valid":
+        yield Defect(f"unfinished: {subject} is being validated", target)
