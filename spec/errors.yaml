@@ -748,6 +748,16 @@ errors:
     example:
       detail: The conversion of namespace 'shop' is being published and cannot be canceled; convert it back afterwards.
       instance: /namespaces/shop/placement/cancel
+  - code: schema_change_conflict
+    status: 409
+    title: Schema change conflict
+    meaning: The request does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+    cause: A schema change holds the collection or graph, or is past the step that was asked for; or a restore or a large delete is unfinished.
+    remedy: Wait for the job that `detail` names, or cancel it.
+    retryable: "no"
+    example:
+      detail: The collection 'invoices' is part of the schema change schema_change-5d41402abc4b; wait for that job, or cancel it.
+      instance: /namespaces/shop/collections/invoices/schema
   - code: node_in_use
     status: 409
     title: Node is in use

@@ -135,11 +135,11 @@ x-themis-error-groups:
   $snapshot_read: [snapshot_lost, too_many_requests]
   $write: [namespace_converting, idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
-  $catalogue_write: [metadata_conflict]
+  $catalogue_write: [metadata_conflict, schema_change_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $job_read: [not_ready, data_damaged, no_leader, node_unreachable, metadata_unavailable]
-  $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, job_conflict, metadata_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, job_conflict, metadata_conflict, schema_change_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
@@ -2279,6 +2279,143 @@ paths:
                     event: heartbeat
                     id: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x
                     data: {"position":"AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x"}
+  /namespaces/{namespace}/schema-changes:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: listSchemaChanges
+      tags: [Catalogue]
+      summary: List the schema changes of a namespace.
+      description: The unfinished ones and the last few that have ended, in the order of their ids.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {name: list_schema_changes, result: items}
+      x-themis-errors: [$every, $path, $read, namespace_not_found, invalid_cursor, metadata_unavailable, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: A page of changes.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchemaChangeList'}
+              examples:
+                one:
+                  value:
+                    items:
+                      - {change_id: schema_change-5d41402abc4b, label: '', state: done, staging: [], violations: []}
+    post:
+      operationId: startSchemaChange
+      tags: [Catalogue]
+      summary: Change many collections and graphs, all or nothing.
+      description: |
+        A job builds the new indexes and validates the documents beside the live definitions, and then publishes everything
+        at once. Meanwhile writes must satisfy both definitions, and other changes of these collections are refused. If the
+        job fails or is canceled, nothing has changed.
+
+        With a collection to `load`, the change waits in the state `loading` for commitSchemaChange. It is canceled after
+        an hour without writes. A change has room for about 700 collections, and is `transaction_too_large` beyond that.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: batch
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: start_schema_change
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_exists, collection_model_mismatch, required_by_constraint, index_limit, integer_out_of_range, transaction_too_large, rate_limited, quota_exceeded]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: The wanted definitions.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SchemaChangeRequest'}
+            examples:
+              typical:
+                value: {collections: [{name: invoices, model: relational, schema: {schema: {required: [number]}}, indexes: [{fields: [number], unique: true}]}]}
+      responses:
+        '202':
+          description: The change has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchemaChange'}
+              examples:
+                typical: {$ref: '#/components/examples/SchemaChange'}
+
+  /namespaces/{namespace}/schema-changes/{change_id}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/SchemaChangeId'
+    get:
+      operationId: getSchemaChange
+      tags: [Catalogue]
+      summary: Get the state or the outcome of a schema change.
+      description: Its id is also that of its job, which getJob describes and cancelJob cancels.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: get_schema_change
+      x-themis-errors: [$every, $path, $read, namespace_not_found, job_not_found, metadata_unavailable, rate_limited]
+      parameters:
+        - name: max_wait_ms
+          in: query
+          description: How many milliseconds to wait for its end.
+          required: false
+          schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+          example: 100
+      responses:
+        '200':
+          description: The change.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchemaChange'}
+              examples:
+                typical: {$ref: '#/components/examples/SchemaChange'}
+
+  /namespaces/{namespace}/schema-changes/{change_id}/commit:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/SchemaChangeId'
+    post:
+      operationId: commitSchemaChange
+      tags: [Catalogue]
+      summary: End the loading of a schema change.
+      description: |
+        The staging collections become read-only, and the job goes on. The request replaces that of startSchemaChange, and
+        must `load` the same collections.
+      x-themis-routing: leader
+      x-themis-idempotent: false
+      x-themis-body-limit: batch
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: commit_schema_change
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, collection_exists, collection_model_mismatch, required_by_constraint, index_limit, integer_out_of_range, transaction_too_large, rate_limited, quota_exceeded, job_not_found]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: The final definitions.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SchemaChangeRequest'}
+            examples:
+              typical:
+                value: {collections: [{name: invoices, model: relational, load: true, replace: true}]}
+      responses:
+        '202':
+          description: The change goes on.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SchemaChange'}
+              examples:
+                typical: {$ref: '#/components/examples/SchemaChange'}
+
   /namespaces/{namespace}/graphs:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -6414,6 +6551,13 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: index_build-5d41402abc4b
+    SchemaChangeId:
+      name: change_id
+      in: path
+      description: The id of the schema change.
+      required: true
+      schema: {$ref: '#/components/schemas/Name'}
+      example: schema_change-5d41402abc4b
     QueryId:
       name: query_id
       in: path
@@ -6720,6 +6864,14 @@ components:
       example: GET, HEAD, PUT, PATCH, DELETE
 
   examples:
+    SchemaChange:
+      value:
+        change_id: schema_change-5d41402abc4b
+        label: ''
+        state: failed
+        staging: []
+        violations: [{collection: invoices, kind: check, name: positive, detail: 2 documents violate it, count: 2, keys: ['17', '23']}]
+        error: 'the check positive of invoices: 2 documents violate it, such as 17, 23; nothing was changed'
     Job:
       value: {job_id: index_build-5d41402abc4b, kind: index_build, description: the index by_email, namespace: shop, collection: users, node_id: node-1, state: running, done: 120000, total: 800000, unit: documents, eta_s: 95, started_at: '2026-12-23T08:15:31.004Z', advanced_at: '2026-12-23T08:15:48.120Z', actions: [pause, cancel]}
     PlacementStatus:
@@ -8288,6 +8440,105 @@ components:
           description: The rows, in the order of the file.
           items: {$ref: '#/components/schemas/RejectedRow'}
         cursor: {type: string, description: Where the next page begins; missing on the last.}
+    CollectionChange:
+      type: object
+      description: What a collection is to be. What is omitted stays as it is.
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {description: Its name., $ref: '#/components/schemas/Name'}
+        model: {description: Its model. With it a missing collection is created., $ref: '#/components/schemas/Model'}
+        options: {description: The options to set., $ref: '#/components/schemas/CollectionOptionsChange'}
+        schema: {description: 'Its schema, which all documents must satisfy. Defaults are filled in where they do not.', $ref: '#/components/schemas/CollectionSchemaChange'}
+        drop_schema: {type: boolean, description: 'Whether to drop its schema. Default: false.'}
+        indexes:
+          type: array
+          description: All its indexes. Those that foreign keys and graphs need are kept or added.
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/IndexCreate'}
+        drop: {type: boolean, description: 'Whether to drop it with its data, if it exists. Default: false.'}
+        load: {type: boolean, description: 'Whether it is new, with the documents that are written to a staging collection. Default: false.'}
+        replace: {type: boolean, description: 'With `load`: whether it may replace an existing collection. Default: false.'}
+
+    SchemaChangeRequest:
+      type: object
+      description: The wanted definitions. Other collections and graphs stay as they are.
+      additionalProperties: false
+      properties:
+        collections:
+          type: array
+          description: The collections to create, change, replace or drop.
+          items: {$ref: '#/components/schemas/CollectionChange'}
+        graphs:
+          type: array
+          description: The graphs to create or replace. Their missing collections are created.
+          items: {$ref: '#/components/schemas/GraphCreate'}
+        drop_graphs:
+          type: array
+          description: The graphs to drop, if they exist.
+          items: {$ref: '#/components/schemas/Name'}
+        label: {type: string, maxLength: 1000, description: What the change is for.}
+        lenient:
+          type: boolean
+          description: |
+            Whether an index, a constraint or a graph that is refused or violated is left out, and listed in `violations`.
+            A violated primary key fails the change all the same. Default: false.
+
+    SchemaChange:
+      type: object
+      description: A change of several collections and graphs.
+      required: [change_id, label, state, staging, violations]
+      properties:
+        change_id: {description: 'Its id, and that of its job.', $ref: '#/components/schemas/Name'}
+        label: {type: string, description: What it is for.}
+        state:
+          type: string
+          enum: [loading, building, validating, finishing, discarding, done, failed, canceled]
+          description: 'From `finishing` on it is published, and cannot be canceled. `discarding` leads to `failed` or `canceled`.'
+        staging:
+          type: array
+          description: While it is `loading`, the collections to write to.
+          items: {$ref: '#/components/schemas/StagingCollection'}
+        violations:
+          type: array
+          description: Why it has failed, or what a lenient change has left out.
+          items: {$ref: '#/components/schemas/ConstraintViolation'}
+        error: {type: string, description: Why it has ended early.}
+
+    SchemaChangeList:
+      type: object
+      description: A page of schema changes.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The changes.
+          items: {$ref: '#/components/schemas/SchemaChange'}
+        cursor: {type: string, description: The cursor of the next page; missing on the last.}
+
+    StagingCollection:
+      type: object
+      description: Where the documents of a new collection are written.
+      required: [collection, name]
+      properties:
+        collection: {description: The name that it will get., $ref: '#/components/schemas/Name'}
+        name: {description: Its name until then., $ref: '#/components/schemas/Name'}
+
+    ConstraintViolation:
+      type: object
+      description: A definition that is refused, or that documents violate.
+      required: [collection, kind, name, detail, count, keys]
+      properties:
+        collection: {type: string, description: Its collection; empty for a refused graph.}
+        kind: {type: string, description: '`schema`, `primary_key`, `check`, `foreign_key`, `index` or `graph`.'}
+        name: {type: string, description: Its name; empty for a schema and a primary key.}
+        detail: {type: string, description: What is wrong.}
+        count: {description: 'How many documents violate it; 0 if it is refused. The build of a unique index stops at ten duplicate values.', $ref: '#/components/schemas/Count'}
+        keys:
+          type: array
+          description: The keys of up to ten of them.
+          items: {type: string, description: A key.}
+
     GraphEdges:
       type: object
       description: A collection of edges in a graph.
@@ -9140,7 +9391,7 @@ components:
           type: string
           description: >-
             `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`,
-            `repair`, `restore` or `validation`. Later releases may add kinds.
+            `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.
         description: {type: string, description: What it works on.}
         namespace: {type: string, description: Its tenant; missing for work on the cluster.}
         collection: {type: string, description: 'Its collection, if it has one.'}

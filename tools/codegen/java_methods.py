@@ -41,6 +41,7 @@ _HANDLE_ROOT: Final = "HandleBatchCalls"
 _GROUPS: Final = (
     _Group("NodeCalls", "/api/admin/nodes", "The client's methods for the nodes of a cluster."),
     _Group("AdminCalls", "/api/admin/", "The client's methods for shards, replicas and join tokens."),
+    _Group("SchemaChangeCalls", "/namespaces/.*/schema-changes", "The client's methods for schema changes."),
     _Group(
         "IndexCalls",
         "/namespaces/.*/(indexes|schema|fields|queries)",

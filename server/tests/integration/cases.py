@@ -477,6 +477,8 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "checkIndex": ({"fields": ["a"]}, {"namespace": "spec", "collection": "docs"}),
     "checkSchema": ({"schema": {}}, {"namespace": "spec", "collection": "docs"}),
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
+    "startSchemaChange": ({"label": "x"}, {"namespace": "spec"}),
+    "commitSchemaChange": ({"label": "x"}, {"namespace": "spec", "change_id": "nothing"}),
     "vectorSearch": ({"embedding": [1.0]}, {}),
     "appendPoints": ({"collection": "cpu", "series": [{"time": [1], "values": {"usage": [1.5]}}]}, {}),
     "downsamplePoints": ({"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["avg"]}, {}),

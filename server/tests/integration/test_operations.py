@@ -31,6 +31,7 @@ from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
 from server.tests.integration.saved_cases import SAVED_CASES
 from server.tests.integration.schema_cases import SCHEMA_CASES
+from server.tests.integration.schema_change_cases import LOAD, SCHEMA_CHANGE_CASES, loading
 from server.tests.integration.series_cases import SERIES_CASES, new_rule
 from server.tests.integration.transaction_cases import TRANSACTION_CASES
 from server.tests.process import Fleet, Node, wait_for
@@ -48,6 +49,7 @@ CASES = [
     *FILE_CASES,
     *INDEX_CASES,
     *SCHEMA_CASES,
+    *SCHEMA_CHANGE_CASES,
     *SERIES_CASES,
     *AGENT_CASES,
     *BACKUP_CASES,
@@ -92,6 +94,7 @@ NOT_PROVOKED = {
     "data_damaged": "needs a damaged file; cluster/test_repair.py has one",
     "namespace_converting": "needs a conversion that stands still; see unit/conversion",
     "conversion_conflict": "needs a conversion that stands still; see unit/conversion",
+    "schema_change_conflict": "any change of a collection that one holds gets it; see test_schema_changes.py",
     "snapshot_lost": "needs a snapshot that expires or loses its replica during the read",
 }
 
@@ -139,6 +142,7 @@ ELSEWHERE = {
     "createCollection": {"namespace_not_found"},
     "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
     "setSchema": {"index_limit"},
+    "startSchemaChange": {"namespace_not_found"},
     "search": {"query_limit", "query_stopped"},
     "vectorSearch": {"query_limit", "query_stopped"},
     "downsamplePoints": {"query_limit"},
@@ -269,7 +273,8 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     stage.client.call("putByKey", {}, at=there, expect=201)
     stage.client.call("appendPoints", BODIES["appendPoints"][0], expect=200)
     rule, target = BODIES["createDownsamplingRule"][0], new_rule(stage)
-    restore_id = begun(stage)
+    restore_id, loads = begun(stage), [loading(stage) for _ in range(6)]
+    each_load = itertools.cycle(loads)
     numbers = itertools.cycle((5, 7))  # the number that is set already would change nothing
     return {
         "putEntity": lambda client: client.call("putEntity", {}, urn=stage.entity),
@@ -311,6 +316,8 @@ def _writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
         "dropIndex": lambda client: client.call("dropIndex", at={**docs, "index": "dropped"}),
         "setSchema": lambda client: client.call("setSchema", {"schema": {}}, at=shaped),
         "dropSchema": lambda client: client.call("dropSchema", at=shaped),
+        "startSchemaChange": lambda client: client.call("startSchemaChange", {}, namespace="spec"),
+        "commitSchemaChange": lambda client: client.call("commitSchemaChange", LOAD, at=next(each_load)),
         "createGraph": lambda client: client.call("createGraph", graph | {"name": name()}, namespace="spec"),
         "saveQuery": lambda client: client.call("saveQuery", saved, at={"namespace": "spec", "name": name()}),
         "dropSavedQuery": lambda client: client.call("dropSavedQuery", at={"namespace": "spec", "name": "dropped"}),

@@ -65,6 +65,7 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "createDownsamplingRule", "dropDownsamplingRule", "listDownsamplingRules", "search",
+    "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule", "getSchemaChange",
+    "listDownsamplingRules", "listSchemaChanges", "search", "startSchemaChange",
   ],
 };

@@ -10,6 +10,7 @@ import type {
   AdminTransferLeaderOptions,
   AlterCollectionOptions,
   AlterNamespaceOptions,
+  CommitSchemaChangeOptions,
   CreateCollectionOptions,
   CreateDownsamplingRuleOptions,
   CreateExportOptions,
@@ -22,6 +23,7 @@ import type {
   DownsamplePointsOptions,
   DropNamespaceOptions,
   GetImportOptions,
+  GetSchemaChangeOptions,
   GrantRoleOptions,
   ListAuditEventsOptions,
   ListTokensOptions,
@@ -38,6 +40,7 @@ import type {
   SetSchemaOptions,
   StartImportOptions,
   StartQueryOptions,
+  StartSchemaChangeOptions,
   VerifyAuditLogOptions,
 } from "./methods.js";
 import type {
@@ -86,6 +89,7 @@ import type {
   RejectedRow,
   ReplicasSet,
   SavedQuery,
+  SchemaChange,
   ShardChanged,
   User,
   VersionInfo,
@@ -116,6 +120,8 @@ export class Admin {
    *
    * @param name Its name.
    * @throws AlreadyExistsError: A namespace of this name exists already.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
     return this.#client.createNamespace(name, options);
@@ -140,6 +146,8 @@ export class Admin {
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
     return this.#client.alterNamespace(namespace, options);
@@ -155,6 +163,8 @@ export class Admin {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NamespaceNotEmptyError: The namespace still has collections, and
    * force=true was not given.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
     return this.#client.dropNamespace(namespace, options);
@@ -237,6 +247,8 @@ export class Admin {
    * already in the namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async createCollection(name: string, model: Model, options: CreateCollectionOptions = {}): Promise<Collection> {
     return this.#client.createCollection(name, model, options);
@@ -265,6 +277,8 @@ export class Admin {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async alterCollection(collection: string, options: AlterCollectionOptions = {}): Promise<Collection> {
     return this.#client.alterCollection(collection, options);
@@ -283,7 +297,8 @@ export class Admin {
    * namespace.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropCollection(collection, options);
@@ -303,7 +318,9 @@ export class Admin {
    * namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async truncateCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<Collection> {
     return this.#client.truncateCollection(collection, options);
@@ -326,7 +343,9 @@ export class Admin {
    * already in the namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async renameCollection(
     collection: string,
@@ -378,7 +397,8 @@ export class Admin {
    * namespace.
    * @throws ConflictError: The collection has an index with this name and a
    * different definition. The collection has reached its limit of `limit`
-   * indexes.
+   * indexes. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async createIndex(collection: string, fields: readonly string[], options: CreateIndexOptions = {}): Promise<Index> {
     return this.#client.createIndex(collection, fields, options);
@@ -413,7 +433,8 @@ export class Admin {
    * @throws NotFoundError: The collection has no index of this name.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropIndex(collection: string, index: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropIndex(collection, index, options);
@@ -490,6 +511,8 @@ export class Admin {
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
    * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -513,10 +536,92 @@ export class Admin {
    * @throws NotFoundError: The collection has no schema.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropSchema(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropSchema(collection, options);
+  }
+
+  /**
+   * List the schema changes of a namespace.
+   *
+   * The unfinished ones and the last few that have ended, in the order of their
+   * ids.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listSchemaChanges(options: CallOptions & NamespaceOption = {}): Promise<SchemaChange[]> {
+    return this.#client.listSchemaChanges(options);
+  }
+
+  /**
+   * Change many collections and graphs, all or nothing.
+   *
+   * A job builds the new indexes and validates the documents beside the live
+   * definitions, and then publishes everything at once. Meanwhile writes must
+   * satisfy both definitions, and other changes of these collections are
+   * refused. If the job fails or is canceled, nothing has changed.
+   *
+   * With a collection to `load`, the change waits in the state `loading` for
+   * `commitSchemaChange`. It is canceled after an hour without writes. A change
+   * has room for about 700 collections, and is `transaction_too_large` beyond
+   * that.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws AlreadyExistsError: A collection of this name and this model exists
+   * already in the namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async startSchemaChange(options: StartSchemaChangeOptions = {}): Promise<SchemaChange> {
+    return this.#client.startSchemaChange(options);
+  }
+
+  /**
+   * Get the state or the outcome of a schema change.
+   *
+   * Its id is also that of its job, which `getJob` describes and `cancelJob`
+   * cancels.
+   *
+   * @param changeId The id of the schema change.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async getSchemaChange(changeId: string, options: GetSchemaChangeOptions = {}): Promise<SchemaChange> {
+    return this.#client.getSchemaChange(changeId, options);
+  }
+
+  /**
+   * End the loading of a schema change.
+   *
+   * The staging collections become read-only, and the job goes on. The request
+   * replaces that of `startSchemaChange`, and must `load` the same collections.
+   *
+   * @param changeId The id of the schema change.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws AlreadyExistsError: A collection of this name and this model exists
+   * already in the namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async commitSchemaChange(changeId: string, options: CommitSchemaChangeOptions = {}): Promise<SchemaChange> {
+    return this.#client.commitSchemaChange(changeId, options);
   }
 
   /**
@@ -543,7 +648,8 @@ export class Admin {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: The collection has reached its limit of `limit`
-   * indexes.
+   * indexes. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    * @throws AlreadyExistsError: A graph of this name exists already in the
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
@@ -577,7 +683,8 @@ export class Admin {
    * @param name The name of the saved query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws ConflictError: The namespace has reached its limit of saved
-   * queries.
+   * queries. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async saveQuery(name: string, options: SaveQueryOptions): Promise<SavedQuery> {
     return this.#client.saveQuery(name, options);
@@ -592,6 +699,8 @@ export class Admin {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: There is no saved query of this name in the
    * namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropSavedQuery(name: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropSavedQuery(name, options);
@@ -619,6 +728,8 @@ export class Admin {
    * @param graph The name of the graph.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: There is no graph of this name in the namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropGraph(graph: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropGraph(graph, options);
@@ -674,7 +785,8 @@ export class Admin {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: A different downsampling rule already writes to this
-   * collection.
+   * collection. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -694,6 +806,8 @@ export class Admin {
    * @param into The collection that the rule writes to.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: No downsampling rule writes to this collection.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropDownsamplingRule(into: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     return this.#client.dropDownsamplingRule(into, options);

@@ -478,6 +478,13 @@ export const ErrorCode = {
    */
   CONVERSION_CONFLICT: "conversion_conflict",
   /**
+   * 409: The request does not fit an unfinished schema change, or other work on
+   * its collections. Nothing was changed.
+   *
+   * Remedy: Wait for the job that `detail` names, or cancel it.
+   */
+  SCHEMA_CHANGE_CONFLICT: "schema_change_conflict",
+  /**
    * 409: The node cannot be drained or removed because it holds data that no
    * other node would have; `detail` says which. Nothing was changed.
    *
@@ -1332,6 +1339,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "conversion_conflict",
     status: 409,
     title: "Conversion conflict",
+    retryable: "no",
+    itemOnly: false,
+  },
+  schema_change_conflict: {
+    code: "schema_change_conflict",
+    status: 409,
+    title: "Schema change conflict",
     retryable: "no",
     itemOnly: false,
   },

@@ -42,6 +42,7 @@ import {
   type ClusterShardList,
   type ClusterStatus,
   type Collection,
+  type CollectionChange,
   type CollectionCount,
   type CollectionSchema,
   type DetachedQuery,
@@ -57,6 +58,7 @@ import {
   type ForeignKeyDefinition,
   type Grant,
   type Graph,
+  type GraphCreate,
   type GraphEdges,
   type GraphPath,
   ImportDuplicates,
@@ -88,6 +90,7 @@ import {
   type RejectedRow,
   type ReplicasSet,
   type SavedQuery,
+  type SchemaChange,
   SearchOperator,
   type SearchResponse,
   type SeriesFound,
@@ -160,6 +163,8 @@ import {
   isReplicasSet,
   isSavedQuery,
   isSavedQueryList,
+  isSchemaChange,
+  isSchemaChangeList,
   isSearchResponse,
   isSequenceValue,
   isShardChanged,
@@ -191,9 +196,13 @@ export type {
   ClusterShardList,
   ClusterStatus,
   Collection,
+  CollectionChange,
   CollectionCount,
   CollectionOptions,
+  CollectionOptionsChange,
   CollectionSchema,
+  CollectionSchemaChange,
+  ConstraintViolation,
   DetachedQuery,
   DetachedQueryList,
   DiskStatus,
@@ -209,6 +218,7 @@ export type {
   ForeignKeyDefinition,
   Grant,
   Graph,
+  GraphCreate,
   GraphEdges,
   GraphPath,
   HealthCounts,
@@ -221,6 +231,7 @@ export type {
   Index,
   IndexClaims,
   IndexCopies,
+  IndexCreate,
   IndexOnNode,
   IndexSuggestion,
   IndexVerified,
@@ -271,12 +282,14 @@ export type {
   ReplicaStatus,
   SampledField,
   SavedQuery,
+  SchemaChange,
   SearchMatch,
   SearchResponse,
   SeriesFound,
   ShardChanged,
   ShardCount,
   SlowStatement,
+  StagingCollection,
   TokenRange,
   TransactionEffects,
   TransactionWrite,
@@ -593,6 +606,56 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
 
   /** References to documents of the same namespace, which must exist. */
   readonly foreignKeys?: readonly (ForeignKeyDefinition | ForeignKey)[] | undefined;
+}
+
+/** Options of `startSchemaChange`. */
+export interface StartSchemaChangeOptions extends WriteOptions, NamespaceOption {
+  /** The collections to create, change, replace or drop. */
+  readonly collections?: readonly CollectionChange[];
+
+  /** The graphs to create or replace. Their missing collections are created. */
+  readonly graphs?: readonly GraphCreate[];
+
+  /** The graphs to drop, if they exist. */
+  readonly dropGraphs?: readonly string[];
+
+  /** What the change is for. */
+  readonly label?: string;
+
+  /**
+   * Whether an index, a constraint or a graph that is refused or violated is
+   * left out, and listed in `violations`. A violated primary key fails the
+   * change all the same. Default: false.
+   */
+  readonly lenient?: boolean;
+}
+
+/** Options of `getSchemaChange`. */
+export interface GetSchemaChangeOptions extends CallOptions, NamespaceOption {
+  /** How many milliseconds to wait for its end. */
+  readonly maxWaitMs?: number;
+}
+
+/** Options of `commitSchemaChange`. */
+export interface CommitSchemaChangeOptions extends WriteOptions, NamespaceOption {
+  /** The collections to create, change, replace or drop. */
+  readonly collections?: readonly CollectionChange[];
+
+  /** The graphs to create or replace. Their missing collections are created. */
+  readonly graphs?: readonly GraphCreate[];
+
+  /** The graphs to drop, if they exist. */
+  readonly dropGraphs?: readonly string[];
+
+  /** What the change is for. */
+  readonly label?: string;
+
+  /**
+   * Whether an index, a constraint or a graph that is refused or violated is
+   * left out, and listed in `violations`. A violated primary key fails the
+   * change all the same. Default: false.
+   */
+  readonly lenient?: boolean;
 }
 
 /** Options of `createGraph`. */
@@ -1484,6 +1547,8 @@ export abstract class OperationMethods {
    *
    * @param sequence The name of the sequence.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async nextValue(sequence: string, options: WriteOptions & NamespaceOption = {}): Promise<number> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -1510,6 +1575,8 @@ export abstract class OperationMethods {
    *
    * @param name Its name.
    * @throws AlreadyExistsError: A namespace of this name exists already.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
     checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency", "placement"]);
@@ -1547,6 +1614,8 @@ export abstract class OperationMethods {
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
     checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency"]);
@@ -1571,6 +1640,8 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NamespaceNotEmptyError: The namespace still has collections, and
    * force=true was not given.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "force"]);
@@ -1669,6 +1740,8 @@ export abstract class OperationMethods {
    * already in the namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async createCollection(name: string, model: Model, options: CreateCollectionOptions = {}): Promise<Collection> {
     checkOptionNames(options, [
@@ -1722,6 +1795,8 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async alterCollection(collection: string, options: AlterCollectionOptions = {}): Promise<Collection> {
     checkOptionNames(options, [
@@ -1760,7 +1835,8 @@ export abstract class OperationMethods {
    * namespace.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -1784,7 +1860,9 @@ export abstract class OperationMethods {
    * namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async truncateCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<Collection> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -1810,7 +1888,9 @@ export abstract class OperationMethods {
    * already in the namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async renameCollection(
     collection: string,
@@ -1870,7 +1950,8 @@ export abstract class OperationMethods {
    * namespace.
    * @throws ConflictError: The collection has an index with this name and a
    * different definition. The collection has reached its limit of `limit`
-   * indexes.
+   * indexes. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async createIndex(collection: string, fields: readonly string[], options: CreateIndexOptions = {}): Promise<Index> {
     checkOptionNames(options, [
@@ -1940,7 +2021,8 @@ export abstract class OperationMethods {
    * @throws NotFoundError: The collection has no index of this name.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropIndex(collection: string, index: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2031,6 +2113,8 @@ export abstract class OperationMethods {
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
    * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -2071,7 +2155,8 @@ export abstract class OperationMethods {
    * @throws NotFoundError: The collection has no schema.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropSchema(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2100,6 +2185,127 @@ export abstract class OperationMethods {
   }
 
   /**
+   * List the schema changes of a namespace.
+   *
+   * The unfinished ones and the last few that have ended, in the order of their
+   * ids.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listSchemaChanges(options: CallOptions & NamespaceOption = {}): Promise<SchemaChange[]> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    return invokePaged(this.#core, "listSchemaChanges", isSchemaChangeList, options);
+  }
+
+  /**
+   * Change many collections and graphs, all or nothing.
+   *
+   * A job builds the new indexes and validates the documents beside the live
+   * definitions, and then publishes everything at once. Meanwhile writes must
+   * satisfy both definitions, and other changes of these collections are
+   * refused. If the job fails or is canceled, nothing has changed.
+   *
+   * With a collection to `load`, the change waits in the state `loading` for
+   * `commitSchemaChange`. It is canceled after an hour without writes. A change
+   * has room for about 700 collections, and is `transaction_too_large` beyond
+   * that.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws AlreadyExistsError: A collection of this name and this model exists
+   * already in the namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async startSchemaChange(options: StartSchemaChangeOptions = {}): Promise<SchemaChange> {
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "collections",
+      "graphs",
+      "dropGraphs",
+      "label",
+      "lenient",
+    ]);
+    return invoke(this.#core, "startSchemaChange", isSchemaChange, options, {
+      body: {
+        collections: options.collections,
+        graphs: options.graphs,
+        drop_graphs: options.dropGraphs,
+        label: options.label,
+        lenient: options.lenient,
+      },
+    });
+  }
+
+  /**
+   * Get the state or the outcome of a schema change.
+   *
+   * Its id is also that of its job, which `getJob` describes and `cancelJob`
+   * cancels.
+   *
+   * @param changeId The id of the schema change.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async getSchemaChange(changeId: string, options: GetSchemaChangeOptions = {}): Promise<SchemaChange> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "maxWaitMs"]);
+    return invoke(this.#core, "getSchemaChange", isSchemaChange, options, {
+      path: { change_id: checkName(changeId, "change id") },
+      query: { max_wait_ms: options.maxWaitMs },
+    });
+  }
+
+  /**
+   * End the loading of a schema change.
+   *
+   * The staging collections become read-only, and the job goes on. The request
+   * replaces that of `startSchemaChange`, and must `load` the same collections.
+   *
+   * @param changeId The id of the schema change.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws AlreadyExistsError: A collection of this name and this model exists
+   * already in the namespace.
+   * @throws ConflictError: The collection has reached its limit of `limit`
+   * indexes. A foreign key, or a graph with integrity, depends on the
+   * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async commitSchemaChange(changeId: string, options: CommitSchemaChangeOptions = {}): Promise<SchemaChange> {
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "collections",
+      "graphs",
+      "dropGraphs",
+      "label",
+      "lenient",
+    ]);
+    return invoke(this.#core, "commitSchemaChange", isSchemaChange, options, {
+      path: { change_id: checkName(changeId, "change id") },
+      body: {
+        collections: options.collections,
+        graphs: options.graphs,
+        drop_graphs: options.dropGraphs,
+        label: options.label,
+        lenient: options.lenient,
+      },
+    });
+  }
+
+  /**
    * List the graphs of a namespace.
    *
    * Paginated, ordered by name.
@@ -2124,7 +2330,8 @@ export abstract class OperationMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: The collection has reached its limit of `limit`
-   * indexes.
+   * indexes. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    * @throws AlreadyExistsError: A graph of this name exists already in the
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
@@ -2167,7 +2374,8 @@ export abstract class OperationMethods {
    * @param name The name of the saved query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws ConflictError: The namespace has reached its limit of saved
-   * queries.
+   * queries. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async saveQuery(name: string, options: SaveQueryOptions): Promise<SavedQuery> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "query", "title", "params", "view"]);
@@ -2191,6 +2399,8 @@ export abstract class OperationMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: There is no saved query of this name in the
    * namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropSavedQuery(name: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2225,6 +2435,8 @@ export abstract class OperationMethods {
    * @param graph The name of the graph.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: There is no graph of this name in the namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropGraph(graph: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2430,7 +2642,8 @@ export abstract class OperationMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: A different downsampling rule already writes to this
-   * collection.
+   * collection. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -2469,6 +2682,8 @@ export abstract class OperationMethods {
    * @param into The collection that the rule writes to.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: No downsampling rule writes to this collection.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async dropDownsamplingRule(into: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -3796,6 +4011,8 @@ export abstract class HandleOperations {
    * already in the namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async create(model: Model, options: Omit<CreateCollectionOptions, "namespace"> = {}): Promise<Collection> {
     return this.client.createCollection(this.name, model, bindOptions(options, { namespace: this.namespace }));
@@ -3822,6 +4039,8 @@ export abstract class HandleOperations {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async alter(options: Omit<AlterCollectionOptions, "namespace"> = {}): Promise<Collection> {
     return this.client.alterCollection(this.name, bindOptions(options, { namespace: this.namespace }));
@@ -3839,7 +4058,8 @@ export abstract class HandleOperations {
    * namespace.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async drop(options: WriteOptions = {}): Promise<string> {
     return this.client.dropCollection(this.name, bindOptions(options, { namespace: this.namespace }));
@@ -3858,7 +4078,9 @@ export abstract class HandleOperations {
    * namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async truncate(options: WriteOptions = {}): Promise<Collection> {
     return this.client.truncateCollection(this.name, bindOptions(options, { namespace: this.namespace }));
@@ -3880,7 +4102,9 @@ export abstract class HandleOperations {
    * already in the namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed.
+   * primary key; `detail` names it. Nothing was changed. The request does not
+   * fit an unfinished schema change, or other work on its collections. Nothing
+   * was changed.
    */
   async rename(name: string, options: WriteOptions = {}): Promise<Collection> {
     return this.client.renameCollection(this.name, name, bindOptions(options, { namespace: this.namespace }));
@@ -3926,7 +4150,8 @@ export abstract class HandleOperations {
    * namespace.
    * @throws ConflictError: The collection has an index with this name and a
    * different definition. The collection has reached its limit of `limit`
-   * indexes.
+   * indexes. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async createIndex(fields: readonly string[], options: Omit<CreateIndexOptions, "namespace"> = {}): Promise<Index> {
     return this.client.createIndex(this.name, fields, bindOptions(options, { namespace: this.namespace }));
@@ -3959,7 +4184,8 @@ export abstract class HandleOperations {
    * @throws NotFoundError: The collection has no index of this name.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropIndex(index: string, options: WriteOptions = {}): Promise<string> {
     return this.client.dropIndex(this.name, index, bindOptions(options, { namespace: this.namespace }));
@@ -4028,6 +4254,8 @@ export abstract class HandleOperations {
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
    * collection, index or primary key; `detail` names it. Nothing was changed.
+   * The request does not fit an unfinished schema change, or other work on its
+   * collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -4049,7 +4277,8 @@ export abstract class HandleOperations {
    * @throws NotFoundError: The collection has no schema.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
-   * changed.
+   * changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async dropSchema(options: WriteOptions = {}): Promise<string> {
     return this.client.dropSchema(this.name, bindOptions(options, { namespace: this.namespace }));
@@ -4160,7 +4389,8 @@ export abstract class HandleOperations {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: A different downsampling rule already writes to this
-   * collection.
+   * collection. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */

@@ -2686,6 +2686,166 @@ export interface RejectList {
   readonly cursor?: string;
 }
 
+/** What a collection is to be. What is omitted stays as it is. */
+export interface CollectionChange {
+  /** Its name. */
+  readonly name: string;
+
+  /** Its model. With it a missing collection is created. */
+  readonly model?: Model;
+
+  /** The options to set. */
+  readonly options?: CollectionOptionsChange;
+
+  /**
+   * Its schema, which all documents must satisfy. Defaults are filled in where
+   * they do not.
+   */
+  readonly schema?: CollectionSchemaChange;
+
+  /** Whether to drop its schema. Default: false. */
+  readonly drop_schema?: boolean;
+
+  /**
+   * All its indexes. Those that foreign keys and graphs need are kept or added.
+   */
+  readonly indexes?: readonly IndexCreate[];
+
+  /** Whether to drop it with its data, if it exists. Default: false. */
+  readonly drop?: boolean;
+
+  /**
+   * Whether it is new, with the documents that are written to a staging
+   * collection. Default: false.
+   */
+  readonly load?: boolean;
+
+  /**
+   * With `load`: whether it may replace an existing collection. Default: false.
+   */
+  readonly replace?: boolean;
+}
+
+/** An edge collection of a graph, with its source and target collections. */
+export interface EdgeDefinition {
+  /** Its name. */
+  readonly collection: string;
+
+  /** The collections of the entities at which its edges begin. */
+  readonly from: readonly string[];
+
+  /** The collections of the entities at which its edges end. */
+  readonly to: readonly string[];
+}
+
+/** A graph to create. */
+export interface GraphCreate {
+  /** Its name. */
+  readonly name: string;
+
+  /** Its collections of edges. */
+  readonly edge_definitions: readonly EdgeDefinition[];
+
+  /** Collections of entities that need not have edges. */
+  readonly orphan_collections?: readonly string[];
+
+  /**
+   * Whether both ends of each edge must exist in the collections of its
+   * definition. Deleting a vertex then deletes its edges. Indexes on `_from`
+   * and `_to` are created, and existing edges are validated in the background.
+   * Default: false.
+   */
+  readonly integrity?: boolean;
+}
+
+/** The wanted definitions. Other collections and graphs stay as they are. */
+export interface SchemaChangeRequest {
+  /** The collections to create, change, replace or drop. */
+  readonly collections?: readonly CollectionChange[];
+
+  /** The graphs to create or replace. Their missing collections are created. */
+  readonly graphs?: readonly GraphCreate[];
+
+  /** The graphs to drop, if they exist. */
+  readonly drop_graphs?: readonly string[];
+
+  /** What the change is for. */
+  readonly label?: string;
+
+  /**
+   * Whether an index, a constraint or a graph that is refused or violated is
+   * left out, and listed in `violations`. A violated primary key fails the
+   * change all the same. Default: false.
+   */
+  readonly lenient?: boolean;
+}
+
+/** Where the documents of a new collection are written. */
+export interface StagingCollection {
+  /** The name that it will get. */
+  readonly collection: string;
+
+  /** Its name until then. */
+  readonly name: string;
+}
+
+/** A definition that is refused, or that documents violate. */
+export interface ConstraintViolation {
+  /** Its collection; empty for a refused graph. */
+  readonly collection: string;
+
+  /** `schema`, `primary_key`, `check`, `foreign_key`, `index` or `graph`. */
+  readonly kind: string;
+
+  /** Its name; empty for a schema and a primary key. */
+  readonly name: string;
+
+  /** What is wrong. */
+  readonly detail: string;
+
+  /**
+   * How many documents violate it; 0 if it is refused. The build of a unique
+   * index stops at ten duplicate values.
+   */
+  readonly count: number;
+
+  /** The keys of up to ten of them. */
+  readonly keys: readonly string[];
+}
+
+/** A change of several collections and graphs. */
+export interface SchemaChange {
+  /** Its id, and that of its job. */
+  readonly change_id: string;
+
+  /** What it is for. */
+  readonly label: string;
+
+  /**
+   * From `finishing` on it is published, and cannot be canceled. `discarding`
+   * leads to `failed` or `canceled`.
+   */
+  readonly state: string;
+
+  /** While it is `loading`, the collections to write to. */
+  readonly staging: readonly StagingCollection[];
+
+  /** Why it has failed, or what a lenient change has left out. */
+  readonly violations: readonly ConstraintViolation[];
+
+  /** Why it has ended early. */
+  readonly error?: string;
+}
+
+/** A page of schema changes. */
+export interface SchemaChangeList {
+  /** The changes. */
+  readonly items: readonly SchemaChange[];
+
+  /** The cursor of the next page; missing on the last. */
+  readonly cursor?: string;
+}
+
 /** A collection of edges in a graph. */
 export interface GraphEdges {
   /** Its name. */
@@ -2739,38 +2899,6 @@ export interface GraphList {
 
   /** Where the next page begins; missing on the last. */
   readonly cursor?: string;
-}
-
-/** An edge collection of a graph, with its source and target collections. */
-export interface EdgeDefinition {
-  /** Its name. */
-  readonly collection: string;
-
-  /** The collections of the entities at which its edges begin. */
-  readonly from: readonly string[];
-
-  /** The collections of the entities at which its edges end. */
-  readonly to: readonly string[];
-}
-
-/** A graph to create. */
-export interface GraphCreate {
-  /** Its name. */
-  readonly name: string;
-
-  /** Its collections of edges. */
-  readonly edge_definitions: readonly EdgeDefinition[];
-
-  /** Collections of entities that need not have edges. */
-  readonly orphan_collections?: readonly string[];
-
-  /**
-   * Whether both ends of each edge must exist in the collections of its
-   * definition. Deleting a vertex then deletes its edges. Indexes on `_from`
-   * and `_to` are created, and existing edges are validated in the background.
-   * Default: false.
-   */
-  readonly integrity?: boolean;
 }
 
 /** A nearest-neighbor search. */
@@ -3668,8 +3796,8 @@ export interface Job {
 
   /**
    * `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`,
-   * `key_rotation`, `query`, `rebalance`, `repair`, `restore` or `validation`.
-   * Later releases may add kinds.
+   * `key_rotation`, `query`, `rebalance`, `repair`, `restore`, `schema_change`
+   * or `validation`. Later releases may add kinds.
    */
   readonly kind: string;
 

@@ -51,6 +51,10 @@ export type OperationId =
   | "listEntities"
   | "readChanges"
   | "pollChanges"
+  | "listSchemaChanges"
+  | "startSchemaChange"
+  | "getSchemaChange"
+  | "commitSchemaChange"
   | "listGraphs"
   | "createGraph"
   | "listSavedQueries"
@@ -527,6 +531,38 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/namespaces/{namespace}/collections/{collection}/changes",
     idempotent: true,
     isKeyed: false,
+    isRead: false,
+  },
+  listSchemaChanges: {
+    operationId: "listSchemaChanges",
+    method: "GET",
+    path: "/namespaces/{namespace}/schema-changes",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  startSchemaChange: {
+    operationId: "startSchemaChange",
+    method: "POST",
+    path: "/namespaces/{namespace}/schema-changes",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  getSchemaChange: {
+    operationId: "getSchemaChange",
+    method: "GET",
+    path: "/namespaces/{namespace}/schema-changes/{change_id}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  commitSchemaChange: {
+    operationId: "commitSchemaChange",
+    method: "POST",
+    path: "/namespaces/{namespace}/schema-changes/{change_id}/commit",
+    idempotent: false,
+    isKeyed: true,
     isRead: false,
   },
   listGraphs: {

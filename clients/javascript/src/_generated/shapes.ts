@@ -46,6 +46,7 @@ import type {
   CollectionList,
   CollectionOptions,
   CollectionSchema,
+  ConstraintViolation,
   DetachedQuery,
   DetachedQueryList,
   DetachedQueryRows,
@@ -140,6 +141,8 @@ import type {
   SampledField,
   SavedQuery,
   SavedQueryList,
+  SchemaChange,
+  SchemaChangeList,
   SearchMatch,
   SearchResponse,
   SequenceValue,
@@ -148,6 +151,7 @@ import type {
   ShardChanged,
   ShardCount,
   SlowStatement,
+  StagingCollection,
   TokenRange,
   Topology,
   TransactionEffects,
@@ -559,6 +563,34 @@ export const isChangeBatch: Shape<ChangeBatch> = record<ChangeBatch>({
   changes: list(isChangeRecord),
   position: text,
   caught_up: flag,
+});
+
+export const isStagingCollection: Shape<StagingCollection> = record<StagingCollection>({
+  collection: text,
+  name: text,
+});
+
+export const isConstraintViolation: Shape<ConstraintViolation> = record<ConstraintViolation>({
+  collection: text,
+  kind: text,
+  name: text,
+  detail: text,
+  count: integer,
+  keys: list(text),
+});
+
+export const isSchemaChange: Shape<SchemaChange> = record<SchemaChange>({
+  change_id: text,
+  label: text,
+  state: text,
+  staging: list(isStagingCollection),
+  violations: list(isConstraintViolation),
+  error: optional(text),
+});
+
+export const isSchemaChangeList: Shape<SchemaChangeList> = record<SchemaChangeList>({
+  items: list(isSchemaChange),
+  cursor: optional(text),
 });
 
 export const isGraphEdges: Shape<GraphEdges> = record<GraphEdges>({

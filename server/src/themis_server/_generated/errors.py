@@ -228,6 +228,9 @@ class ErrorCode(StrEnum):
     CONVERSION_CONFLICT = "conversion_conflict"
     """409: Conversion conflict"""
 
+    SCHEMA_CHANGE_CONFLICT = "schema_change_conflict"
+    """409: Schema change conflict"""
+
     NODE_IN_USE = "node_in_use"
     """409: Node is in use"""
 
@@ -1037,6 +1040,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The request does not fit the state of the namespace. Nothing was changed.",
         cause="Another conversion has not ended or is too far to cancel, or a restore or an index build is unfinished.",
         remedy="Check getPlacement (`themis-admin namespace placement`), and wait for what `detail` names.",
+        retryable="no",
+    ),
+    ErrorCode.SCHEMA_CHANGE_CONFLICT: ErrorInfo(
+        code=ErrorCode.SCHEMA_CHANGE_CONFLICT,
+        status=409,
+        title="Schema change conflict",
+        meaning="The request does not fit an unfinished schema change, or other work on its collections. Nothing was changed.",
+        cause="A schema change holds the collection or graph, or is past the step that was asked for; or a restore or a large delete is unfinished.",
+        remedy="Wait for the job that `detail` names, or cancel it.",
         retryable="no",
     ),
     ErrorCode.NODE_IN_USE: ErrorInfo(

@@ -54,6 +54,7 @@ __all__ = [
     "ClusterStatus",
     "Collection",
     "CollectionAlter",
+    "CollectionChange",
     "CollectionCount",
     "CollectionCreate",
     "CollectionExport",
@@ -65,6 +66,7 @@ __all__ = [
     "CollectionSchema",
     "CollectionSchemaChange",
     "CollectionSize",
+    "ConstraintViolation",
     "DataKeyRotation",
     "DataKeyUsage",
     "DeleteItem",
@@ -250,6 +252,9 @@ __all__ = [
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
+    "SchemaChange",
+    "SchemaChangeList",
+    "SchemaChangeRequest",
     "SearchMatch",
     "SearchOperator",
     "SearchRequest",
@@ -267,6 +272,7 @@ __all__ = [
     "ShardsAdd",
     "ShardsPlaced",
     "SlowStatement",
+    "StagingCollection",
     "TimeUnit",
     "TokenRange",
     "Topology",
@@ -2362,6 +2368,164 @@ class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Where the next page begins; missing on the last."""
 
 
+class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What a collection is to be. What is omitted stays as it is."""
+
+    name: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+    """Its name."""
+
+    model: Model | msgspec.UnsetType = msgspec.UNSET
+    """Its model. With it a missing collection is created."""
+
+    options: CollectionOptionsChange | msgspec.UnsetType = msgspec.UNSET
+    """The options to set."""
+
+    schema: CollectionSchemaChange | msgspec.UnsetType = msgspec.UNSET
+    """Its schema, which all documents must satisfy. Defaults are filled in where they do not."""
+
+    drop_schema: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to drop its schema. Default: false."""
+
+    indexes: list[IndexCreate] | msgspec.UnsetType = msgspec.UNSET
+    """All its indexes. Those that foreign keys and graphs need are kept or added."""
+
+    drop: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether to drop it with its data, if it exists. Default: false."""
+
+    load: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether it is new, with the documents that are written to a staging collection. Default: false."""
+
+    replace: bool | msgspec.UnsetType = msgspec.UNSET
+    """With `load`: whether it may replace an existing collection. Default: false."""
+
+
+class EdgeDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """An edge collection of a graph, with its source and target collections."""
+
+    collection: Annotated[
+        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+    ]
+    """Its name."""
+
+    from_: list[
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+    ] = msgspec.field(name="from")
+    """The collections of the entities at which its edges begin."""
+
+    to: list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
+    """The collections of the entities at which its edges end."""
+
+
+class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A graph to create."""
+
+    name: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+    """Its name."""
+
+    edge_definitions: list[EdgeDefinition]
+    """Its collections of edges."""
+
+    orphan_collections: (
+        list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Collections of entities that need not have edges."""
+
+    integrity: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes
+    its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background.
+    Default: false.
+    """
+
+
+class SchemaChangeRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """The wanted definitions. Other collections and graphs stay as they are."""
+
+    collections: list[CollectionChange] | msgspec.UnsetType = msgspec.UNSET
+    """The collections to create, change, replace or drop."""
+
+    graphs: list[GraphCreate] | msgspec.UnsetType = msgspec.UNSET
+    """The graphs to create or replace. Their missing collections are created."""
+
+    drop_graphs: (
+        list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """The graphs to drop, if they exist."""
+
+    label: Annotated[str, msgspec.Meta(max_length=1000)] | msgspec.UnsetType = msgspec.UNSET
+    """What the change is for."""
+
+    lenient: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether an index, a constraint or a graph that is refused or violated is left out, and listed in `violations`.
+    A violated primary key fails the change all the same. Default: false.
+    """
+
+
+class StagingCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Where the documents of a new collection are written."""
+
+    collection: str
+    """The name that it will get."""
+
+    name: str
+    """Its name until then."""
+
+
+class ConstraintViolation(msgspec.Struct, kw_only=True, frozen=True):
+    """A definition that is refused, or that documents violate."""
+
+    collection: str
+    """Its collection; empty for a refused graph."""
+
+    kind: str
+    """`schema`, `primary_key`, `check`, `foreign_key`, `index` or `graph`."""
+
+    name: str
+    """Its name; empty for a schema and a primary key."""
+
+    detail: str
+    """What is wrong."""
+
+    count: int
+    """How many documents violate it; 0 if it is refused. The build of a unique index stops at ten duplicate values."""
+
+    keys: list[str]
+    """The keys of up to ten of them."""
+
+
+class SchemaChange(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A change of several collections and graphs."""
+
+    change_id: str
+    """Its id, and that of its job."""
+
+    label: str
+    """What it is for."""
+
+    state: Literal["loading", "building", "validating", "finishing", "discarding", "done", "failed", "canceled"]
+    """From `finishing` on it is published, and cannot be canceled. `discarding` leads to `failed` or `canceled`."""
+
+    staging: list[StagingCollection]
+    """While it is `loading`, the collections to write to."""
+
+    violations: list[ConstraintViolation]
+    """Why it has failed, or what a lenient change has left out."""
+
+    error: str | None = None
+    """Why it has ended early."""
+
+
+class SchemaChangeList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of schema changes."""
+
+    items: list[SchemaChange]
+    """The changes."""
+
+    cursor: str | None = None
+    """The cursor of the next page; missing on the last."""
+
+
 class GraphEdges(msgspec.Struct, kw_only=True, frozen=True):
     """A collection of edges in a graph."""
 
@@ -2416,45 +2580,6 @@ class GraphList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""
-
-
-class EdgeDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
-    """An edge collection of a graph, with its source and target collections."""
-
-    collection: Annotated[
-        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
-    ]
-    """Its name."""
-
-    from_: list[
-        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
-    ] = msgspec.field(name="from")
-    """The collections of the entities at which its edges begin."""
-
-    to: list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
-    """The collections of the entities at which its edges end."""
-
-
-class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A graph to create."""
-
-    name: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
-    """Its name."""
-
-    edge_definitions: list[EdgeDefinition]
-    """Its collections of edges."""
-
-    orphan_collections: (
-        list[Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]]
-        | msgspec.UnsetType
-    ) = msgspec.UNSET
-    """Collections of entities that need not have edges."""
-
-    integrity: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes
-    its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background.
-    Default: false.
-    """
 
 
 class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -3318,7 +3443,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     kind: str
     """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
-    `rebalance`, `repair`, `restore` or `validation`. Later releases may add kinds.
+    `rebalance`, `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.
     """
 
     description: str | None = None

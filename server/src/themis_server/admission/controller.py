@@ -29,6 +29,7 @@ JobKind: TypeAlias = Literal[
     "import",
     "query",
     "downsampling",
+    "schema_change",
 ]
 LoadSensor: TypeAlias = Callable[[], AbstractContextManager[Callable[[], Sequence[QueueLoad]]]]
 """Measures during a block, and yields a function that returns the load since its last call."""

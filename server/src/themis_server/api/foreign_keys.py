@@ -99,4 +99,5 @@ def referrer_models(keys: Iterable[ForeignKey]) -> list[models.Referrer]:
             is_graph=bool(key.graph),
         )
         for key in sorted(keys, key=lambda key: (key.child_name, key.name))
+        if not key.is_staged
     ]

@@ -138,7 +138,7 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
                 pending_fence=None,
                 cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
             ),
-            catalog.indexes[one.id].record if one.id in catalog.indexes else IndexesRecord(),
+            catalog.indexes[one.id].record.published() if one.id in catalog.indexes else IndexesRecord(),
             one.schema.record if one.schema is not None and one.schema.is_enforced else None,
         )
         for one in sorted(collections, key=lambda one: one.id)

@@ -55,6 +55,7 @@ from themis_server.gateway.transactions.pending_writes import ReplayContext
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.reservations import REQUEST_TIMEOUT_SHARE, Reservations
 from themis_server.gateway.transactions.service import TransactionService
+from themis_server.gateway.transactions.staged_schemas import StagedSchemaConstraint
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.transactions.write_set_cache import WriteSetCache
@@ -101,10 +102,14 @@ class Gateway:
         retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
-        self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence)
+        self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
         cascades = CascadeRecords(catalog_sync.catalog)
-        service.constraints += [CascadeGuard(catalog_sync, cascades), foreign_keys]
+        service.constraints += [
+            CascadeGuard(catalog_sync, cascades),
+            foreign_keys,
+            StagedSchemaConstraint(catalog_sync),
+        ]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
         self.reservations = Reservations(

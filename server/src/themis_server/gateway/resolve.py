@@ -25,6 +25,7 @@ from themis_server.gateway.bindings import Bindings, collection_replaced
 from themis_server.gateway.catalog_lease import CatalogLease
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
 from themis_server.gateway.context import RequestContext
+from themis_server.metadata import schema_changes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_keys import ForeignKeys
 from themis_server.security.rights import ALL, Principal, Role
@@ -137,7 +138,8 @@ class Resolver:
             return None
         if not self._lease.covers(collection.id) and _needs_lease(context, action):
             return None
-        may_refuse = self._catalog.converting or collection.record.converted or context.consistency.snapshot
+        record = collection.record
+        may_refuse = self._catalog.converting or record.converted or record.staged_for or context.consistency.snapshot
         if may_refuse and self._refusal(context, action, collection):
             return None
         bindings = context.bindings
@@ -243,13 +245,15 @@ class Resolver:
         return collection_replaced(name.collection)
 
     def _refusal(self, context: RequestContext, action: Action, collection: Collection) -> ThemisServerError | None:
-        """Return why a conversion or the age of a snapshot forbids an action, if it does."""
+        """Return why a conversion, a schema change or the age of a snapshot forbids an action, if it does."""
         if (snapshot := context.consistency.snapshot) is not None and snapshot.catalog_revision is not None:
             dropped_at = self._catalog.dropped_at.peek((collection.namespace, collection.name)) or 0
             if dropped_at > snapshot.catalog_revision:
                 return snapshot_lost(f"{collection.name} has been truncated, restored, or dropped and created again")
         if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)
+        if _ROLES[action] != "reader" and collection.id in self._catalog.schema_changes.sealed:
+            return schema_changes.conflict(f"{collection.name} takes no more writes, because its loading has ended")
         if (converted := collection.record.converted) is not None and converted.min_version > context.min_version:
             return namespace_converted(collection.namespace)
         return None
@@ -282,7 +286,8 @@ class Resolver:
         await self._catalog_sync.confirm_all()
         self._access.check(context.principal, _ROLES[action], namespace)
         self._catalog.namespace(namespace)
-        names = [QualifiedName(namespace, name) for name in sorted(self._catalog.collections.get(namespace, {}))]
+        found = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
+        names = [QualifiedName(namespace, name) for name in sorted(found)]
         context = msgspec.structs.replace(context, usage=None, bindings=None)  # to list them is not to read them
         return [await self.resolve(context, name, action) for name in names]
 

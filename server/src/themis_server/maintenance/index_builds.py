@@ -95,7 +95,7 @@ class IndexBuildResumer(Resumer):
             self._unbuilt.pop(collection_id := self._changed.pop(), None)
             if (collection := self._catalog.by_id.get(collection_id)) is not None:
                 self._new.observe(collection)
-                routed = (*collection.unique, *collection.global_indexes)
+                routed = [index for index in (*collection.unique, *collection.global_indexes) if not index.is_staged]
                 if unbuilt := [self._job(collection, index) for index in routed if not index.is_built]:
                     self._unbuilt[collection_id] = unbuilt
         for jobs in self._unbuilt.values():

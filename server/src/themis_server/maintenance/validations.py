@@ -94,7 +94,7 @@ class ValidationResumer(Resumer):
         yield from map(reported.get, self._key_revisions(collection))
 
     def _key_revisions(self, collection: Collection) -> list[int]:
-        return sorted({key.revision for key in self._catalog.foreign_keys.by_child.get(collection.id, ())})
+        return sorted({key.revision for key in self._catalog.foreign_keys.published(collection.id)})
 
     def _id(self, collection: Collection) -> str:
         revision = 0 if collection.schema is None else collection.schema.revision

@@ -9,7 +9,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog
 from themis_server.metadata.catalog_keys import collection_key
 from themis_server.metadata.catalog_records import CascadeRecord
-from themis_server.metadata.store import FREES_SPACE, Put
+from themis_server.metadata.store import FREES_SPACE, Delete, Put
 
 
 class CascadeRecords:
@@ -38,9 +38,8 @@ class CascadeRecords:
             record = replace(collection.record, cascades=others if new is None else (*others, new))
             key = collection_key(collection)
             try:
-                await self._catalog.commit(
-                    {key: collection.revision}, [Put(key, msgspec.json.encode(record)), FREES_SPACE], NO_EXTRAS
-                )
+                operations: list[Put | Delete] = [Put(key, msgspec.json.encode(record)), FREES_SPACE]
+                await self._catalog.commit({key: collection.revision}, operations, NO_EXTRAS, is_upkeep=True)
             except ThemisServerError as error:
                 if error.code != ErrorCode.METADATA_CONFLICT:
                     raise

@@ -7,6 +7,7 @@
     /catalog/schemas/{id}                         the schema of the collection with that id (see metadata.schemas)
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
+    /catalog/schema_changes/{namespace}/{id}      SchemaChangeRecord (see metadata.schema_changes)
     /catalog/access/                              users, tokens and the access mode (see metadata.access)
     /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
     /catalog/next_id, slots/, skipped_serials     id counters (see metadata.collection_ids)
@@ -51,19 +52,19 @@ from themis_server.metadata.catalog_records import (
 )
 from themis_server.metadata.collection import Collection as Collection
 from themis_server.metadata.collection_ids import COUNTERS, IdAllocator
-from themis_server.metadata.foreign_keys import ForeignKeys, collect_keys
+from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, collect_keys
 from themis_server.metadata.graphs import graph_registry
 from themis_server.metadata.limits import batches
 from themis_server.metadata.quotas import check_collections
 from themis_server.metadata.registry import marker_key
 from themis_server.metadata.saved_queries import query_registry
+from themis_server.metadata.schema_changes import SchemaChanges
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
 
 ROOT = "/catalog/"
 _DROPPING = "/catalog/dropping/"
-_DAY_MS = 86_400_000
 _RETRY_S = 0.5
 
 _log = get_logger(__name__).limited(burst=3, interval_s=60.0)
@@ -120,6 +121,7 @@ class Catalog:
         self.schemas: dict[int, Schema] = {}
         self.graphs = graph_registry()
         self.queries = query_registry()
+        self.schema_changes = SchemaChanges()
         self.access = access.AccessRecords()
         self.converting: set[str] = set()
         """The namespaces that are read-only during a conversion."""
@@ -132,13 +134,16 @@ class Catalog:
     def foreign_keys(self) -> ForeignKeys:
         """The foreign keys of schemas and graphs; the same object until one of the keys changes."""
         if self._stale_keys:
-            current = {
-                name: collect_keys(name, self.collections.get(name, {}), self.graphs.in_namespace(name).values())
-                for name in self._stale_keys
-            }
+            current = {name: self._keys_in(name) for name in self._stale_keys}
             self._foreign_keys, self._stale_keys = self._foreign_keys.updated(current), set()
             self._notify(*[key.child for keys in current.values() for key in keys])
         return self._foreign_keys
+
+    def _keys_in(self, namespace: str) -> list[ForeignKey]:
+        live = collect_keys(
+            namespace, self.collections.get(namespace, {}), self.graphs.in_namespace(namespace).values()
+        )
+        return self.schema_changes.with_staged_keys(namespace, live)
 
     @property
     def revision(self) -> int:
@@ -159,13 +164,14 @@ class Catalog:
         self.snapshot_namespaces.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas, self._foreign_keys = {}, ForeignKeys()
-        self.graphs, self.queries = graph_registry(), query_registry()
+        self.graphs, self.queries, self.schema_changes = graph_registry(), query_registry(), SchemaChanges()
         self.access.clear()
         self.converting.clear()
         self.dropping_indexes.clear()
         self.quotas.clear()  # others hold this object
         for key, value in listing.values.items():
             self._apply(key, value.data, value.revision)
+        self.schema_changes.forget_proofs()
         self.changed_at = listing.changed_at
         self.barrier.advance(listing.revision)
 
@@ -262,6 +268,8 @@ class Catalog:
                 self.dropping_indexes[hidden] = owner
         elif key.startswith(SCHEMAS):
             self._apply_schema(int(key.removeprefix(SCHEMAS)), data, revision)
+        elif key.startswith(self.schema_changes.records.root):
+            self._stale_keys.add(self.schema_changes.apply(key, data, revision))
         elif key.startswith(access.ROOT):
             self.access.apply(key, data, revision)
         for registry in (self.graphs, self.queries):
@@ -467,13 +475,8 @@ class Catalog:
         """Replace a collection's options. Without change_images, its change log is dropped."""
         old = self.collection(namespace, name)
         key = f"{COLLECTIONS}{namespace}/{name}"
-        expired_ms = old.record.points_expired_ms
-        if days := old.record.options.points_retention_days:
-            cutoff_ms = now_ms - days * _DAY_MS
-            expired_ms = cutoff_ms if expired_ms is None else max(expired_ms, cutoff_ms)
-        record = msgspec.structs.replace(old.record, options=options, points_expired_ms=expired_ms)
+        record = old.record.with_options(options, now_ms)
         if not options.change_images:
-            record = msgspec.structs.replace(record, change_log=None)
             extras = extras.joined(TransactionExtras(puts=tuple(map(begin_removal, old.log_ids))))
         await self.commit({key: old.revision}, [Put(key, msgspec.json.encode(record))], extras)
         return self.collection(namespace, name)
@@ -507,6 +510,7 @@ class Catalog:
         compares |= (await self.ids.take(namespace.record.slot, 0)).compares
         compares[marker_key(name)] = marker.revision if (marker := await self._store.get(marker_key(name))) else 0
         await self.confirm_all()  # every collection up to that counter
+        compares |= {key: one.revision for key, one in self.schema_changes.active.items() if one.namespace == name}
         if list(self.collections.get(name, {}).values()) != collections:
             raise ThemisServerError(
                 ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; nothing was dropped"
@@ -514,6 +518,7 @@ class Catalog:
         while len((scopes := self.access.scope_revocations(name))[0]) == access.TOKEN_WRITES_MAX:
             await self.commit(compares | scopes[0], scopes[1], NO_EXTRAS)  # too many for one transaction
         ops += [*self.graphs.deletes(name), *self.queries.deletes(name), Delete(marker_key(name)), *scopes[1]]
+        ops += self.schema_changes.records.deletes(name)
         compares |= {access.MODE: self.access.revision, **scopes[0]}
         await self.commit(compares, [*ops, *self.access.revocations(name), Delete(NAMESPACES + name)], extras)
         return stored_ids(collections)
@@ -552,6 +557,7 @@ class Catalog:
         precheck: Callable[[], None] = lambda: None,
         *,
         converts: bool = False,
+        is_upkeep: bool = False,
     ) -> None:
         """Commit a compare-and-swap transaction and wait until this node has seen it.
 
@@ -561,10 +567,13 @@ class Catalog:
             extras: Additional comparisons and puts.
             precheck: Raises if the cached catalog forbids the change; called first, and again after a conflict.
             converts: Whether this is a step of a conversion. Nothing else may change the collections of its namespace.
+            is_upkeep: Whether it leaves all definitions as they are, so that a schema change need not exclude it.
         """
         precheck()
         if not converts:
             exclusions.require_alterable(self, [*compares, *extras.compares])
+        if not is_upkeep:
+            self.schema_changes.require_unheld({*compares, *extras.compares})
         ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:

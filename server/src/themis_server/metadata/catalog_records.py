@@ -7,6 +7,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 import msgspec
 
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.storage.placement import slot_of
@@ -15,6 +16,7 @@ GEO = "geo"
 """The type name of a geospatial index."""
 VECTOR = "vector"
 FULLTEXT = "fulltext"
+_DAY_MS = 86_400_000
 
 
 class NamespaceOptions(msgspec.Struct, frozen=True):
@@ -39,6 +41,14 @@ class CollectionOptions(msgspec.Struct, frozen=True):
     points_retention_days: int = 0
     """Time-series points expire after this many days; 0 keeps them forever."""
     change_images: bool = False
+
+    def check(self, model: str) -> None:
+        """Raise invalid_body unless a collection of a model can have them."""
+        if self.change_images and model == "timeseries":
+            raise ThemisServerError(ErrorCode.INVALID_BODY, "time series have no change feed; leave out change_images")
+        if self.change_images and not self.change_feed:
+            detail = "change_images needs the option change_feed; turn both on, or both off"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail)
 
 
 class Quota(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -192,7 +202,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     points_expired_ms: int | None = None
     """The latest cutoff up to which an earlier retention setting may have removed points."""
     staged_for: str = ""
-    """While a restore fills the collection: the name that it will get (see `backup.restore`)."""
+    """While a restore, an import or a schema change fills the collection: the name that it will get."""
     replaces: int = 0
     """While a conversion fills it: the id of the original. No name resolves to it yet."""
     converted: ConversionHistory | None = None
@@ -202,6 +212,15 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether a truncate has ever changed its id."""
     pending_fence: PendingFence | None = None
     downsampling: DownsamplingRule | None = None
+
+    def with_options(self, options: CollectionOptions, now_ms: int) -> CollectionRecord:
+        """Return it with other options. Without change_images it has no change log."""
+        expired_ms = self.points_expired_ms
+        if days := self.options.points_retention_days:
+            cutoff_ms = now_ms - days * _DAY_MS
+            expired_ms = cutoff_ms if expired_ms is None else max(expired_ms, cutoff_ms)
+        log = self.change_log if options.change_images else None
+        return msgspec.structs.replace(self, options=options, points_expired_ms=expired_ms, change_log=log)
 
 
 class Uniqueness(StrEnum):
@@ -278,6 +297,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     where: str = ""
     inputs: tuple[str, ...] = ()
     """See `Index`."""
+    is_staged: bool = False
+    """Whether a schema change has yet to publish it. Writers maintain it, and only that change builds it."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -292,6 +313,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     @property
     def routes(self) -> list[IndexRoute]:
         """How queries can use it without reading every shard. A duplicate has no claim."""
+        if self.is_staged:
+            return []
         routes = [IndexRoute(self.index, is_unique=False)] if self.copy_state == CopyState.READY else []
         if self.uniqueness == Uniqueness.HOLDS and self.violation is None and slot_of(self.claims) is None:
             routes.append(IndexRoute(self.index, is_unique=True))
@@ -325,6 +348,10 @@ class IndexesRecord(msgspec.Struct, frozen=True):
 
     next_number: int = 1
     indexes: tuple[IndexRecord, ...] = ()
+
+    def published(self) -> IndexesRecord:
+        """Return it without the staged indexes."""
+        return IndexesRecord(self.next_number, tuple([index for index in self.indexes if not index.is_staged]))
 
 
 class Indexes(NamedTuple):

@@ -31,4 +31,4 @@ async def store(
 ) -> None:
     """Store the state of a collection's log; raises metadata_conflict."""
     key, record = collection_key(collection), replace(collection.record, change_log=log)
-    await catalog.commit({key: collection.revision}, [Put(key, msgspec.json.encode(record))], extras)
+    await catalog.commit({key: collection.revision}, [Put(key, msgspec.json.encode(record))], extras, is_upkeep=True)

@@ -6,7 +6,7 @@ in the record (see `gateway.pending_fences`).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 import msgspec
 from msgspec.structs import replace
@@ -85,11 +85,12 @@ async def rename(catalog: Catalog, collection: Collection, name: str, extras: Tr
     await catalog.commit(compares, operations, checked.joined(extras))
 
 
-async def clear_fence(catalog: Catalog, collection: Collection) -> None:
-    """Record that every shard has a collection's pending fence; raises metadata_conflict."""
-    key, record = collection_key(collection), replace(collection.record, pending_fence=None)
+async def clear_fences(catalog: Catalog, collections: Sequence[Collection]) -> None:
+    """Record that every shard has the pending fences of some collections; raises metadata_conflict."""
+    compares = {collection_key(one): one.revision for one in collections}
+    puts = [_put(collection_key(one), replace(one.record, pending_fence=None)) for one in collections]
     # Reads wait for this, so a conversion that has begun meanwhile must not refuse it.
-    await catalog.commit({key: collection.revision}, [_put(key, record), FREES_SPACE], NO_EXTRAS, converts=True)
+    await catalog.commit(compares, [*puts, FREES_SPACE], NO_EXTRAS, converts=True, is_upkeep=True)
 
 
 def _renamed_references(catalog: Catalog, collection: Collection, new: str) -> Iterator[tuple[Put, int]]:

@@ -20,7 +20,7 @@ Operation: TypeAlias = Literal["alter", "rebalance", "convert", "truncate", "ren
 EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
     "alter": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # any change of the catalog's collections, also a drop
     "rebalance": {"rebalance": ErrorCode.REBALANCE_CONFLICT},
-    "convert": dict.fromkeys(("restore", "cascade", "index_build"), ErrorCode.CONVERSION_CONFLICT),
+    "convert": dict.fromkeys(("schema_change", "restore", "cascade", "index_build"), ErrorCode.CONVERSION_CONFLICT),
     "truncate": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
     "rename": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
     "recover": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # it may yet refill the collection
@@ -80,6 +80,12 @@ def _index_builds(catalog: Catalog, collection: Collection) -> Iterator[str]:
             yield f"its index {index.name} is being built; wait for it"
 
 
+def _schema_changes(catalog: Catalog, collection: Collection) -> Iterator[str]:
+    for change in catalog.schema_changes.active.values():
+        if change.namespace == collection.namespace:
+            yield f"its namespace has the schema change {change.name}; wait for that job, or cancel it"
+
+
 def _conversions(catalog: Catalog, collection: Collection) -> Iterator[str]:
     if collection.namespace in catalog.converting:
         yield "its namespace is being converted; wait for that"
@@ -90,4 +96,5 @@ _JOBS: Final[Mapping[str, Callable[[Catalog, Collection], Iterator[str]]]] = {
     "cascade": _cascades,
     "index_build": _index_builds,
     "conversion": _conversions,
+    "schema_change": _schema_changes,
 }

@@ -43,11 +43,7 @@ class _Change:
     def collection(self, name: str) -> Collection:
         """Return a collection, which must stay as it is until the change commits."""
         collection = self._catalog.collection(self._namespace.name, name)
-        if collection.record.model == "timeseries":
-            raise ThemisServerError(
-                ErrorCode.COLLECTION_MODEL_MISMATCH,
-                f"the time series collection {name!r} cannot be referred to: it generates its own documents",
-            )
+        require_referable(name, collection.record.model)
         self._compares[collection_key(collection)] = collection.revision
         self._compares[schema_key(collection)] = 0 if collection.schema is None else collection.schema.revision
         return collection
@@ -57,16 +53,9 @@ class _Change:
         key, cached = indexes_key(collection), self._catalog.indexes.get(collection.id)
         self._compares[key] = 0 if cached is None else cached.revision
         record = self._indexes.get(key) or (IndexesRecord() if cached is None else cached.record)
-        for index in record.indexes:
-            # A unique index loses its entries if its build fails.
-            if index.fields == fields and index.type == _PERSISTENT and index.uniqueness is None and not index.where:
-                return index.number
-        indexes.require_room(record.indexes)
-        taken = {index.name for index in record.indexes}
-        candidates = (f"{name[:_NAME_STEM_MAX]}_{number}" if number > 1 else name for number in count(1))
-        name = next(candidate for candidate in candidates if candidate not in taken)
-        index = IndexRecord(record.next_number, name, _PERSISTENT, fields, False, self._now_ms)
-        self._indexes[key] = replace(record, next_number=index.number + 1, indexes=(*record.indexes, index))
+        if (index := supporting_index(record.indexes, fields)) is None:
+            index = new_supporting_index(record, fields, name, self._now_ms)
+            self._indexes[key] = replace(record, next_number=index.number + 1, indexes=(*record.indexes, index))
         return index.number
 
     def extras(self) -> TransactionExtras:
@@ -74,6 +63,33 @@ class _Change:
         records = {**self._indexes, namespace_key(self._namespace.name): self._namespace.record}
         puts = [Put(key, msgspec.json.encode(record)) for key, record in records.items()]
         return TransactionExtras(self._compares, tuple(puts))
+
+
+def require_referable(name: str, model: str) -> None:
+    """Raise collection_model_mismatch for a collection that cannot be part of a foreign key."""
+    if model == "timeseries":
+        raise ThemisServerError(
+            ErrorCode.COLLECTION_MODEL_MISMATCH,
+            f"the time series collection {name!r} cannot be referred to: it generates its own documents",
+        )
+
+
+def supporting_index(candidates: Iterable[IndexRecord], fields: tuple[str, ...]) -> IndexRecord | None:
+    """Return the first index by which a foreign key on some fields can find its children."""
+    for index in candidates:
+        # A unique index loses its entries if its build fails.
+        if index.fields == fields and index.type == _PERSISTENT and index.uniqueness is None and not index.where:
+            return index
+    return None
+
+
+def new_supporting_index(record: IndexesRecord, fields: tuple[str, ...], name: str, now_ms: int) -> IndexRecord:
+    """Return the next index of a collection, for a foreign key and named after it; raises index_limit."""
+    indexes.require_room(record.indexes)
+    taken = {index.name for index in record.indexes}
+    candidates = (f"{name[:_NAME_STEM_MAX]}_{number}" if number > 1 else name for number in count(1))
+    name = next(candidate for candidate in candidates if candidate not in taken)
+    return IndexRecord(record.next_number, name, _PERSISTENT, fields, False, now_ms)
 
 
 def plan_schema(
@@ -86,7 +102,7 @@ def plan_schema(
             required_by_constraint if it changes a primary key that another collection refers to.
     """
     dependents = [key for key in _referrers(catalog, collection) if key.primary_key not in ((), record.primary_key)]
-    _refuse(f"the primary key of {collection.name!r} cannot be changed", dependents)
+    refuse_if_needed(f"the primary key of {collection.name!r} cannot be changed", dependents)
     had_keys = collection.schema is not None and collection.schema.record.is_fenced
     record = replace(record, is_fenced=had_keys or bool(record.foreign_keys))
     if not record.foreign_keys:
@@ -95,16 +111,13 @@ def plan_schema(
     for position, key in enumerate(record.foreign_keys):
         parent = change.collection(key.references)
         stored = () if parent.schema is None else parent.schema.primary_key
-        referenced = _referenced(key, record.primary_key if parent.id == collection.id else stored, position)
-        # In the order of the primary key, which is that of the values in the parent's key.
-        fields = tuple([key.fields[key.referenced_fields.index(one)] for one in referenced if key.referenced_fields])
-        fields = fields or key.fields
-        index = change.index(collection, fields, key.name)
-        keys.append(replace(key, fields=fields, referenced_fields=referenced, index=index))
+        key = referring_to(key, record.primary_key if parent.id == collection.id else stored, position)
+        keys.append(replace(key, index=change.index(collection, key.fields, key.name)))
     return replace(record, foreign_keys=tuple(keys)), change.extras()
 
 
-def _referenced(key: ForeignKeyRecord, primary_key: tuple[str, ...], position: int) -> tuple[str, ...]:
+def referring_to(key: ForeignKeyRecord, primary_key: tuple[str, ...], position: int) -> ForeignKeyRecord:
+    """Return the foreign key at a position of a schema, given the primary key of its parent; raises invalid_body."""
     target = f"its primary key ({', '.join(primary_key)})" if primary_key else "its key, as it has no primary key"
     if key.referenced_fields and sorted(key.referenced_fields) != sorted(primary_key):
         raise ThemisServerError(
@@ -120,7 +133,9 @@ def _referenced(key: ForeignKeyRecord, primary_key: tuple[str, ...], position: i
             f"{needed}, not {len(key.fields)}",
             pointer=f"/foreign_keys/{position}/fields",
         )
-    return primary_key
+    # In the order of the primary key, which is that of the values in the parent's key.
+    fields = tuple([key.fields[key.referenced_fields.index(one)] for one in primary_key if key.referenced_fields])
+    return replace(key, fields=fields or key.fields, referenced_fields=primary_key)
 
 
 def plan_graph(catalog: Catalog, namespace: str, record: GraphRecord) -> tuple[GraphRecord, TransactionExtras]:
@@ -142,27 +157,29 @@ def plan_graph(catalog: Catalog, namespace: str, record: GraphRecord) -> tuple[G
 def check_collection_drop(catalog: Catalog, collection: Collection) -> TransactionExtras:
     """Raise required_by_constraint if another collection refers to a collection, or a graph's integrity needs it."""
     graphs = [key for key in catalog.foreign_keys.by_child.get(collection.id, ()) if key.graph]
-    _refuse(f"the collection {collection.name!r} cannot be dropped", [*_referrers(catalog, collection), *graphs])
+    refuse_if_needed(
+        f"the collection {collection.name!r} cannot be dropped", [*_referrers(catalog, collection), *graphs]
+    )
     return _unchanged(catalog, collection)
 
 
 def check_truncate(catalog: Catalog, collection: Collection) -> TransactionExtras:
     """Raise required_by_constraint if another collection refers to a collection."""
-    _refuse(f"the collection {collection.name!r} cannot be truncated", _referrers(catalog, collection))
+    refuse_if_needed(f"the collection {collection.name!r} cannot be truncated", _referrers(catalog, collection))
     return _unchanged(catalog, collection)
 
 
 def check_rename(catalog: Catalog, collection: Collection) -> TransactionExtras:
     """Raise required_by_constraint for the vertices of a graph with integrity, whose edges contain their name."""
     graphs = [key for key in _referrers(catalog, collection) if key.graph]
-    _refuse(f"the collection {collection.name!r} cannot be renamed", graphs)
+    refuse_if_needed(f"the collection {collection.name!r} cannot be renamed", graphs)
     return _unchanged(catalog, collection)
 
 
 def check_index_drop(catalog: Catalog, collection: Collection, index: IndexRecord) -> TransactionExtras:
     """Raise required_by_constraint if a foreign key finds its children by an index."""
     keys = [key for key in catalog.foreign_keys.by_child.get(collection.id, ()) if key.index == index.number]
-    _refuse(f"the index {index.name!r} cannot be dropped", keys)
+    refuse_if_needed(f"the index {index.name!r} cannot be dropped", keys)
     return _unchanged(catalog, collection)
 
 
@@ -176,7 +193,8 @@ def _unchanged(catalog: Catalog, collection: Collection) -> TransactionExtras:
     return TransactionExtras({namespace_key(collection.namespace): catalog.namespace(collection.namespace).revision})
 
 
-def _refuse(what: str, dependents: Iterable[ForeignKey]) -> None:
+def refuse_if_needed(what: str, dependents: Iterable[ForeignKey]) -> None:
+    """Raise required_by_constraint if there are dependents. `what` says what cannot be done."""
     if names := sorted(set(map(str, dependents))):
         more = f" and {len(names) - _LISTED_MAX} more" if len(names) > _LISTED_MAX else ""
         raise ThemisServerError(

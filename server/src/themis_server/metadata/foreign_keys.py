@@ -71,6 +71,8 @@ class ForeignKey:
     primary_key: tuple[str, ...] = ()
     """Of the parent, if the foreign key refers to that."""
     graph: str = ""
+    is_staged: bool = False
+    """Whether a schema change has yet to publish it. Writers obey it, and only that change validates it."""
 
     def __str__(self) -> str:
         """Return what an error message calls it."""
@@ -221,7 +223,11 @@ class ForeignKeys:
 
     def definitions(self) -> set[tuple[int, int]]:
         """Return each child collection with the revision of each schema or graph that gives it foreign keys."""
-        return {(key.child, key.revision) for keys in self.by_child.values() for key in keys}
+        return {(key.child, key.revision) for child in self.by_child for key in self.published(child)}
+
+    def published(self, child: int) -> list[ForeignKey]:
+        """Return the foreign keys of a collection that are not staged."""
+        return [key for key in self.by_child.get(child, ()) if not key.is_staged]
 
     def defined_at(self, revision: int, children: Iterable[int]) -> list[ForeignKey]:
         """Return the foreign keys that the schema or graph of a catalog revision gives some collections."""

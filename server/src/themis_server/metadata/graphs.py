@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
 import msgspec
 
 from themis_server.errors import ErrorCode
 from themis_server.metadata.registry import Entry, Registry
+
+GRAPHS: Final = "/catalog/graphs/"
 
 
 class EdgeDefinition(msgspec.Struct, frozen=True):
@@ -48,4 +50,4 @@ Graph: TypeAlias = Entry[GraphRecord]
 
 def graph_registry() -> Registry[GraphRecord]:
     """Return an empty registry of graphs."""
-    return Registry("/catalog/graphs/", GraphRecord, "graph", ErrorCode.GRAPH_NOT_FOUND)
+    return Registry(GRAPHS, GraphRecord, "graph", ErrorCode.GRAPH_NOT_FOUND)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from itertools import count
 from typing import Final, NamedTuple
 
 import msgspec
@@ -53,9 +54,14 @@ def get_index(catalog: Catalog, collection: Collection, name: str) -> IndexRecor
 
 
 def indexes_of(catalog: Catalog, collection: Collection) -> Sequence[IndexRecord]:
-    """Return the indexes of a collection in creation order."""
-    found = catalog.indexes.get(collection.id)
-    return () if found is None else found.record.indexes
+    """Return the indexes of a collection in creation order, without the staged ones."""
+    return record_of(catalog, collection.id).published().indexes
+
+
+def record_of(catalog: Catalog, collection_id: int) -> IndexesRecord:
+    """Return the indexes of a collection as stored."""
+    found = catalog.indexes.get(collection_id)
+    return IndexesRecord() if found is None else found.record
 
 
 def find_identical(catalog: Catalog, collection: Collection, definition: IndexRecord) -> IndexRecord | None:
@@ -66,7 +72,7 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
     """
     for index in indexes_of(catalog, collection):
         if index.name == definition.name and index.failure is None:
-            if _definition(index) == _definition(definition):
+            if is_same(index, definition):
                 return index
             kind = "a unique index" if index.uniqueness else "a global index" if index.is_global else "an index"
             raise ThemisServerError(
@@ -78,8 +84,13 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
     return None
 
 
+def is_same(first: IndexRecord, second: IndexRecord) -> bool:
+    """Whether two indexes have the same name and definition, and neither has failed."""
+    return first.failure is None and _definition(first) == _definition(second)
+
+
 def _definition(index: IndexRecord) -> IndexRecord:
-    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0)
+    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0, is_staged=False)
 
 
 def _unbuilt(index: IndexRecord, recovery: str = "") -> IndexRecord:
@@ -92,32 +103,37 @@ def _without_ids(index: IndexRecord) -> IndexRecord:
 
 
 def emptied(index: IndexRecord, ids: Iterator[int]) -> IndexRecord:
-    """Return an index for a collection without documents, where its new claims and copies are complete at once."""
+    """Return an index for a collection without documents, with new claims and copies."""
+    claims, copies = index.claims and next(ids), index.copies and prefix_placed(next(ids))
+    return as_complete(msgspec.structs.replace(index, claims=claims, copies=copies))
+
+
+def as_complete(index: IndexRecord) -> IndexRecord:
+    """Return an index as built, which its claims and copies are at once in a collection without documents."""
     if index.claims:
-        index = msgspec.structs.replace(index, claims=next(ids), uniqueness=Uniqueness.HOLDS, violation=None)
-    if index.copies:
-        index = msgspec.structs.replace(index, copies=prefix_placed(next(ids)), copy_state=CopyState.READY)
+        index = msgspec.structs.replace(index, uniqueness=Uniqueness.HOLDS, violation=None)
+    return msgspec.structs.replace(index, copy_state=CopyState.READY) if index.copies else index
+
+
+def with_hidden_ids(index: IndexRecord, slot: int | None, ids: Iterator[int]) -> IndexRecord:
+    """Give an index the ids for its claims and copies. A colocated one needs no copies: it is in one shard."""
+    if index.uniqueness is not None and index.failure is None:
+        index = msgspec.structs.replace(index, claims=next(ids))
+    if index.is_global and index.failure is None and slot is None:
+        index = msgspec.structs.replace(index, copies=prefix_placed(next(ids)), copy_state=CopyState.DELETE_ONLY)
     return index
 
 
 async def _with_ids(
     catalog: Catalog, collection: Collection, unbuilt: Sequence[IndexRecord]
 ) -> tuple[list[IndexRecord], TransactionExtras]:
-    """Give indexes the ids for their claims and copies; also return what reserves those.
-
-    A colocated collection needs no copies: its local index is in one shard.
-    """
-    slot, found = slot_of(collection.id), list(unbuilt)
-    unique = [at for at, one in enumerate(found) if one.uniqueness is not None and one.failure is None]
-    copied = [at for at, one in enumerate(found) if one.is_global and one.failure is None and slot is None]
-    if not unique and not copied:
-        return found, NO_EXTRAS
-    taken = await catalog.ids.take(slot, len(unique) + len(copied))
-    for number, at in enumerate(unique, taken.first):
-        found[at] = msgspec.structs.replace(found[at], claims=number)
-    for number, at in enumerate(copied, taken.first + len(unique)):
-        found[at] = msgspec.structs.replace(found[at], copies=prefix_placed(number), copy_state=CopyState.DELETE_ONLY)
-    return found, TransactionExtras(taken.compares, taken.puts)
+    """Give indexes the ids for their claims and copies; also return what reserves those."""
+    slot = slot_of(collection.id)
+    if not (needed := sum([len(with_hidden_ids(index, slot, count(1)).hidden_ids) for index in unbuilt])):
+        return list(unbuilt), NO_EXTRAS
+    taken = await catalog.ids.take(slot, needed)
+    ids = count(taken.first)
+    return [with_hidden_ids(index, slot, ids) for index in unbuilt], TransactionExtras(taken.compares, taken.puts)
 
 
 async def create(
@@ -137,10 +153,7 @@ async def create(
     if any([index.name == definition.name for index in kept]):
         detail = f"an index {definition.name!r} was created concurrently; nothing was changed"
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
-    require_room(kept)
-    if definition.is_global and sum([one.is_global and one.failure is None for one in kept]) >= GLOBAL_INDEXES_MAX:
-        detail = f"a collection has at most {GLOBAL_INDEXES_MAX} global indexes; drop one, or use scope local"
-        raise ThemisServerError(ErrorCode.INDEX_LIMIT, detail, limit=GLOBAL_INDEXES_MAX)
+    require_room(kept, is_global=definition.is_global)
     compares = _unchanged(catalog, collection)
     (index,), ids = await _with_ids(
         catalog, collection, [msgspec.structs.replace(definition, number=record.next_number)]
@@ -151,12 +164,23 @@ async def create(
     return index
 
 
-def require_room(existing: Sequence[IndexRecord]) -> None:
+def require_supported(index: IndexRecord, model: str) -> None:
+    """Raise invalid_body unless a collection of a model can have an index."""
+    if model == "timeseries" and (index.uniqueness is not None or index.is_global):
+        which, pointer = ("global", "/scope") if index.uniqueness is None else ("unique", "/unique")
+        detail = f"a time series collection cannot have a {which} index: it generates its own documents"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+
+
+def require_room(existing: Sequence[IndexRecord], *, is_global: bool = False) -> None:
     """Raise index_limit if a collection can have no further index."""
     if len(existing) >= INDEXES_MAX:
         raise ThemisServerError(
             ErrorCode.INDEX_LIMIT, f"a collection has at most {INDEXES_MAX} indexes", limit=INDEXES_MAX
         )
+    if is_global and sum([one.is_global and one.failure is None for one in existing]) >= GLOBAL_INDEXES_MAX:
+        detail = f"a collection has at most {GLOBAL_INDEXES_MAX} global indexes; drop one, or use scope local"
+        raise ThemisServerError(ErrorCode.INDEX_LIMIT, detail, limit=GLOBAL_INDEXES_MAX)
 
 
 async def recreate(catalog: Catalog, collection: Collection, record: IndexesRecord) -> None:
@@ -198,22 +222,16 @@ async def drop(catalog: Catalog, collection: Collection, name: str, extras: Tran
     return dropped.hidden_ids
 
 
-async def advance(
-    catalog: Catalog, collection: Collection, index: IndexRecord, state: Uniqueness, failure: BuildFailure | None = None
-) -> None:
-    """Move a unique index to its next state, unless it has left the one given. `FAILED` drops its hidden data."""
-    if index in indexes_of(catalog, collection):
-        if state == Uniqueness.FAILED:
-            advanced = msgspec.structs.replace(_without_ids(index), uniqueness=state, failure=failure)
-        else:
-            advanced = msgspec.structs.replace(index, uniqueness=state, violation=failure)
-        await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
+def in_state(index: IndexRecord, state: Uniqueness, failure: BuildFailure | None) -> IndexRecord:
+    """Return a unique index in its next state. In `FAILED` it has no hidden data."""
+    if state == Uniqueness.FAILED:
+        return msgspec.structs.replace(_without_ids(index), uniqueness=state, failure=failure)
+    return msgspec.structs.replace(index, uniqueness=state, violation=failure)
 
 
-async def advance_copies(catalog: Catalog, collection: Collection, index: IndexRecord, state: CopyState) -> None:
-    """Move a global index to its next state, unless it has left the one given."""
+async def advance(catalog: Catalog, collection: Collection, index: IndexRecord, advanced: IndexRecord) -> None:
+    """Store the next state of a build, unless the index has left the one given."""
     if index in indexes_of(catalog, collection):
-        advanced = msgspec.structs.replace(index, copy_state=state)
         await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
 
 
@@ -227,7 +245,7 @@ async def _replace(
     stored = _put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))
     # A node may see part of a revision. It must not miss the removals of a drop, or pass a build's fence too early.
     ops: list[Put | Delete] = [*puts, stored, FREES_SPACE] if new is None else [stored, *puts]
-    await catalog.commit(_unchanged(catalog, collection), ops, extras)
+    await catalog.commit(_unchanged(catalog, collection), ops, extras, is_upkeep=new is not None)
 
 
 def _unchanged(catalog: Catalog, collection: Collection) -> dict[str, int]:

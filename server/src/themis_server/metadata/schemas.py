@@ -316,16 +316,22 @@ class Schema:
         found = list(islice(self._shape.violations(parsed), VIOLATIONS_MAX))
         if len(found) == VIOLATIONS_MAX:
             return found
-        found += [
-            Violation(
-                check.column, f"/{check.column}" if check.column else "", check.name, f"check failed: {check.text}"
-            )
-            for check in self._checks
-            if not check.holds(parsed)
-        ]
+        found += self._check_violations(parsed)
         if self.primary_key:
             found += self._key_violations(parsed, uuid, {violation.pointer for violation in found})
         return found[:VIOLATIONS_MAX]
+
+    def violations_by_kind(self, parsed: Mapping[str, Any], uuid: str) -> tuple[list[Violation], ...]:
+        """Return those of the JSON Schema, of the checks and of the primary key, so that none hides another."""
+        key = self._key_violations(parsed, uuid, set()) if self.primary_key else []
+        return list(islice(self._shape.violations(parsed), VIOLATIONS_MAX)), self._check_violations(parsed), key
+
+    def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
+        return [
+            Violation(one.column, f"/{one.column}" if one.column else "", one.name, f"check failed: {one.text}")
+            for one in self._checks
+            if not one.holds(parsed)
+        ]
 
     def conforms(self, document: bytes, uuid: str) -> bool:
         """Whether a stored document has no violations."""
@@ -359,6 +365,13 @@ def require_schema(collection: str, schema: Schema | None) -> Schema:
     if schema is None or not schema.is_enforced:
         raise ThemisServerError(ErrorCode.SCHEMA_NOT_FOUND, f"the collection {collection!r} has no schema")
     return schema
+
+
+def require_supported(model: str) -> None:
+    """Raise collection_model_mismatch unless a collection of a model can have a schema."""
+    if model == "timeseries":
+        detail = "a time series collection cannot have a schema: it generates its own documents"
+        raise ThemisServerError(ErrorCode.COLLECTION_MODEL_MISMATCH, detail)
 
 
 _decoder: Final = msgspec.json.Decoder(SchemaRecord)

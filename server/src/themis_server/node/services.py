@@ -119,6 +119,7 @@ from themis_server.node.job_metrics import watch_jobs
 from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
+from themis_server.node.schema_changes import build_schema_changes
 from themis_server.node.shard_jobs import build_shard_jobs
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.node.upgrade_gate import gated
@@ -343,10 +344,11 @@ def build_services(components: Components) -> Services:
             auto_create_collections=config.catalog.auto_create_collections,
             strict_json=limits.strict_json,
         ),
-        IndexHandlers(
+        indexes := IndexHandlers(
             gateway, changes, verifier, shard_jobs.builds, search_status, clock, strict_json=limits.strict_json
         ),
-        SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
+        schemas := SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
+        build_schema_changes(components, gateway, changes, search_status.of, indexes, schemas),
         SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
         admin,
         aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),

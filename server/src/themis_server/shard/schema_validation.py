@@ -102,7 +102,9 @@ class SchemaScanner:
                     schema.revision, 0, []
                 ):
                     self._worklist.finish(replica, collection)
-                elif not self.is_paused(collection):
+                elif self._catalog.schema_changes.proves(number, "", schema.revision):
+                    replica.reports.schemas[number] = SchemaReport(schema.revision, 0, [])
+                elif not (self.is_paused(collection) or self._catalog.schema_changes.awaits_backfill(number)):
                     due.setdefault(collection.namespace, []).append((replica, number, schema))
         begun = {name: asyncio.create_task(self._step(name, due[name], now_s)) for name in due.keys() - self._steps}
         self._steps |= begun

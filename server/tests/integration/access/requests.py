@@ -16,9 +16,12 @@ from server.tests.integration.agent_cases import MESSAGE, QUESTION, SAMPLE, TEXT
 from server.tests.integration.backup_cases import BYTES, CHUNK, plan
 from server.tests.integration.cases import EXPIRED_TOKEN, OIDC_LOGIN
 from server.tests.process import wait_for
+from server.tests.schema_changes import ENDS
 
 _numbers = itertools.count(100)
 _SPARE = "/namespaces/shop/collections/spare"
+_SCHEMA_CHANGES = "/namespaces/shop/schema-changes"
+_LOAD = {"collections": [{"name": "spare", "model": "document", "load": True, "schema": {"schema": {}}}]}
 _PART = {"part": 0, "data": "eyJhIjoxfQ=="}  # {"a":1}
 _DRY = {"dry_run": True}
 _SCAN = "FOR d IN docs RETURN d"
@@ -155,6 +158,28 @@ def _drop_rule(stage: Stage) -> Request:
     return Request(at={"into": "hours"})
 
 
+def _schema_change(stage: Stage) -> dict[str, str]:
+    """Begin a change that waits for its documents, and has left nothing at the end."""
+    stage.removed(_SPARE)
+    stage.cleanup.callback(wait_for, lambda: _cancel_schema_changes(stage), "the end of the schema changes")
+    begun = stage.made("POST", _SCHEMA_CHANGES, _LOAD | {"label": MARKER})
+    return {"change_id": begun["change_id"] if begun else "schema_change-" + "0" * 12}
+
+
+def _start_schema_change(stage: Stage) -> Request:
+    name = stage.removed(_SPARE)
+    stage.cleanup.callback(wait_for, lambda: _cancel_schema_changes(stage), "the end of the schema changes")
+    return Request({"collections": [{"name": name, "model": "document", "schema": {"schema": {}}}]})
+
+
+def _cancel_schema_changes(stage: Stage) -> bool:
+    listed = stage.tenants.root.ok("GET", _SCHEMA_CHANGES)["items"]
+    unfinished = [one["change_id"] for one in listed if one["state"] not in ENDS]
+    for change_id in unfinished:
+        stage.tenants.root("POST", f"/jobs/{change_id}/cancel")
+    return not unfinished
+
+
 def _drop_query(stage: Stage) -> Request:
     stage.made("PUT", "/namespaces/shop/queries/spare", {"query": "RETURN 1"})
     return Request(at={"name": stage.removed("/namespaces/shop/queries/spare")})
@@ -251,6 +276,9 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "downsamplePoints": lambda s: s.body(
         collection="cpu", into=s.removed("/namespaces/shop/collections/hours"), every="1h", aggregates=["avg"]
     ),
+    "startSchemaChange": _start_schema_change,
+    "getSchemaChange": lambda s: Request(at=_schema_change(s)),
+    "commitSchemaChange": lambda s: Request(_LOAD, at=_schema_change(s)),
     "createDownsamplingRule": lambda s: Request(_rule(s)),
     "dropDownsamplingRule": _drop_rule,
     "queryPoints": lambda s: s.body(collection="cpu"),

@@ -196,5 +196,14 @@ ADDITIONS: Final = {
         "vectorSearch/array_matching",
         "writeDocuments/array_matching",
     ],
-    "0.7": ["createDownsamplingRule", "dropDownsamplingRule", "listDownsamplingRules", "search"],
+    "0.7": [
+        "commitSchemaChange",
+        "createDownsamplingRule",
+        "dropDownsamplingRule",
+        "getSchemaChange",
+        "listDownsamplingRules",
+        "listSchemaChanges",
+        "search",
+        "startSchemaChange",
+    ],
 }

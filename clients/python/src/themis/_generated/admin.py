@@ -61,6 +61,14 @@ class Admin:
         """Set the schema of a collection."""
         self.drop_schema = client.drop_schema
         """Drop the schema of a collection."""
+        self.list_schema_changes = client.list_schema_changes
+        """List the schema changes of a namespace."""
+        self.start_schema_change = client.start_schema_change
+        """Change many collections and graphs, all or nothing."""
+        self.get_schema_change = client.get_schema_change
+        """Get the state or the outcome of a schema change."""
+        self.commit_schema_change = client.commit_schema_change
+        """End the loading of a schema change."""
         self.list_graphs = client.list_graphs
         """List the graphs of a namespace."""
         self.create_graph = client.create_graph
@@ -257,6 +265,14 @@ class AsyncAdmin:
         """Set the schema of a collection."""
         self.drop_schema = client.drop_schema
         """Drop the schema of a collection."""
+        self.list_schema_changes = client.list_schema_changes
+        """List the schema changes of a namespace."""
+        self.start_schema_change = client.start_schema_change
+        """Change many collections and graphs, all or nothing."""
+        self.get_schema_change = client.get_schema_change
+        """Get the state or the outcome of a schema change."""
+        self.commit_schema_change = client.commit_schema_change
+        """End the loading of a schema change."""
         self.list_graphs = client.list_graphs
         """List the graphs of a namespace."""
         self.create_graph = client.create_graph

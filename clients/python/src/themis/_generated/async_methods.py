@@ -29,6 +29,7 @@ from themis._generated.models import (
     ClusterStatus,
     Collection,
     CollectionAlter,
+    CollectionChange,
     CollectionCount,
     CollectionCreate,
     CollectionList,
@@ -124,6 +125,9 @@ from themis._generated.models import (
     ReplicasTarget,
     SavedQuery,
     SavedQueryList,
+    SchemaChange,
+    SchemaChangeList,
+    SchemaChangeRequest,
     SearchOperator,
     SearchRequest,
     SearchResponse,
@@ -284,6 +288,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(
@@ -327,6 +333,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             AlreadyExists: A namespace of this name exists already.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._run(
             call_operation(
@@ -386,6 +394,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._run(
             call_operation(
@@ -421,6 +431,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             NamespaceNotEmpty: The namespace still has collections, and force=true was not given.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(
@@ -571,6 +583,8 @@ class AsyncOperationMethods(AsyncMethods):
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._run(
             or_existing(
@@ -654,6 +668,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._run(
             call_operation(
@@ -695,7 +711,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -730,7 +747,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -770,7 +788,8 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -880,7 +899,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has an index with this name and a different definition. The collection has reached
-                its limit of `limit` indexes.
+                its limit of `limit` indexes. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
         """
         return await self._run(
             until_ready(
@@ -971,7 +991,8 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1111,7 +1132,8 @@ class AsyncOperationMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1156,7 +1178,8 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1204,6 +1227,172 @@ class AsyncOperationMethods(AsyncMethods):
             )
         )
 
+    async def list_schema_changes(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> list[SchemaChange]:
+        """List the schema changes of a namespace.
+
+        The unfinished ones and the last few that have ended, in the order of their ids.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        return await self._run(
+            fetch_all_pages(
+                self._core,
+                "listSchemaChanges",
+                SchemaChangeList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+            )
+        )
+
+    async def start_schema_change(
+        self,
+        *,
+        collections: list[CollectionChange] | None = None,
+        graphs: list[GraphCreate] | None = None,
+        drop_graphs: list[str] | Array | None = None,
+        label: str | None = None,
+        lenient: bool | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> SchemaChange:
+        """Change many collections and graphs, all or nothing.
+
+        A job builds the new indexes and validates the documents beside the live definitions, and then publishes
+        everything at once. Meanwhile writes must satisfy both definitions, and other changes of these collections are
+        refused. If the job fails or is canceled, nothing has changed.
+
+        With a collection to `load`, the change waits in the state `loading` for `commit_schema_change`. It is canceled
+        after an hour without writes. A change has room for about 700 collections, and is `transaction_too_large` beyond
+        that.
+
+        Args:
+            collections: The collections to create, change, replace or drop.
+            graphs: The graphs to create or replace. Their missing collections are created.
+            drop_graphs: The graphs to drop, if they exist.
+            label: What the change is for.
+            lenient: Whether an index, a constraint or a graph that is refused or violated is left out, and listed in
+                `violations`. A violated primary key fails the change all the same. Default: false.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            AlreadyExists: A collection of this name and this model exists already in the namespace.
+            Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "startSchemaChange",
+                SchemaChange,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=SchemaChangeRequest(
+                    collections=collections,
+                    graphs=graphs,
+                    drop_graphs=None if drop_graphs is None else as_builtin(drop_graphs),
+                    label=label,
+                    lenient=lenient,
+                ),
+                key=idempotency_key,
+            )
+        )
+
+    async def get_schema_change(
+        self, change_id: str, *, max_wait_ms: int = 0, namespace: str | None = None, timeout: float | None = None
+    ) -> SchemaChange:
+        """Get the state or the outcome of a schema change.
+
+        Its id is also that of its job, which `get_job` describes and `cancel_job` cancels.
+
+        Args:
+            change_id: The id of the schema change.
+            max_wait_ms: How many milliseconds to wait for its end.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no job with this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "getSchemaChange",
+                SchemaChange,
+                timeout,
+                path={
+                    "namespace": namespace_of(self._core, namespace),
+                    "change_id": check_name(change_id, "change_id"),
+                },
+                query={"max_wait_ms": max_wait_ms},
+            )
+        )
+
+    async def commit_schema_change(
+        self,
+        change_id: str,
+        *,
+        collections: list[CollectionChange] | None = None,
+        graphs: list[GraphCreate] | None = None,
+        drop_graphs: list[str] | Array | None = None,
+        label: str | None = None,
+        lenient: bool | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> SchemaChange:
+        """End the loading of a schema change.
+
+        The staging collections become read-only, and the job goes on. The request replaces that of
+        `start_schema_change`, and must `load` the same collections.
+
+        Args:
+            change_id: The id of the schema change.
+            collections: The collections to create, change, replace or drop.
+            graphs: The graphs to create or replace. Their missing collections are created.
+            drop_graphs: The graphs to drop, if they exist.
+            label: What the change is for.
+            lenient: Whether an index, a constraint or a graph that is refused or violated is left out, and listed in
+                `violations`. A violated primary key fails the change all the same. Default: false.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            AlreadyExists: A collection of this name and this model exists already in the namespace.
+            Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
+            NotFound: There is no job with this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "commitSchemaChange",
+                SchemaChange,
+                timeout,
+                path={
+                    "namespace": namespace_of(self._core, namespace),
+                    "change_id": check_name(change_id, "change_id"),
+                },
+                body=SchemaChangeRequest(
+                    collections=collections,
+                    graphs=graphs,
+                    drop_graphs=None if drop_graphs is None else as_builtin(drop_graphs),
+                    label=label,
+                    lenient=lenient,
+                ),
+                key=idempotency_key,
+            )
+        )
+
     async def list_graphs(self, *, namespace: str | None = None, timeout: float | None = None) -> list[Graph]:
         """List the graphs of a namespace.
 
@@ -1245,7 +1434,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: The collection has reached its limit of `limit` indexes.
+            Conflict: The collection has reached its limit of `limit` indexes. The request does not fit an unfinished
+                schema change, or other work on its collections. Nothing was changed.
             AlreadyExists: A graph of this name exists already in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
@@ -1312,7 +1502,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            Conflict: The namespace has reached its limit of saved queries.
+            Conflict: The namespace has reached its limit of saved queries. The request does not fit an unfinished
+                schema change, or other work on its collections. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1351,6 +1542,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             NotFound: There is no saved query of this name in the namespace.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1404,6 +1597,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             NotFound: There is no graph of this name in the namespace.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1719,7 +1914,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: A different downsampling rule already writes to this collection.
+            Conflict: A different downsampling rule already writes to this collection. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1761,6 +1957,8 @@ class AsyncOperationMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             NotFound: No downsampling rule writes to this collection.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(

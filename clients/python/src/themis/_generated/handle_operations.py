@@ -172,6 +172,8 @@ class HandleOperations(HandleMethods):
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return self._client.create_collection(
             model=model,
@@ -224,6 +226,8 @@ class HandleOperations(HandleMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return self._client.alter_collection(
             description=description,
@@ -247,7 +251,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         return self._client.drop_collection(
             name=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -264,7 +269,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
         """
         return self._client.truncate_collection(
             collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -285,7 +291,8 @@ class HandleOperations(HandleMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
         """
         return self._client.rename_collection(
             name=name, collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -364,7 +371,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has an index with this name and a different definition. The collection has reached
-                its limit of `limit` indexes.
+                its limit of `limit` indexes. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
         """
         return self._client.create_index(
             fields=fields,
@@ -414,7 +422,8 @@ class HandleOperations(HandleMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         return self._client.drop_index(
             name=name, collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -495,7 +504,8 @@ class HandleOperations(HandleMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed.
+                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -521,7 +531,8 @@ class HandleOperations(HandleMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed.
+                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
+                work on its collections. Nothing was changed.
         """
         return self._client.drop_schema(
             collection=self.name, namespace=self.namespace, idempotency_key=idempotency_key, timeout=timeout
@@ -754,7 +765,8 @@ class HandleOperations(HandleMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: A different downsampling rule already writes to this collection.
+            Conflict: A different downsampling rule already writes to this collection. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """

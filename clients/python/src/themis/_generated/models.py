@@ -52,6 +52,7 @@ __all__ = [
     "ClusterStatus",
     "Collection",
     "CollectionAlter",
+    "CollectionChange",
     "CollectionCount",
     "CollectionCreate",
     "CollectionExport",
@@ -63,6 +64,7 @@ __all__ = [
     "CollectionSchema",
     "CollectionSchemaChange",
     "CollectionSize",
+    "ConstraintViolation",
     "DataKeyRotation",
     "DataKeyUsage",
     "DeleteItem",
@@ -248,6 +250,9 @@ __all__ = [
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
+    "SchemaChange",
+    "SchemaChangeList",
+    "SchemaChangeRequest",
     "SearchMatch",
     "SearchOperator",
     "SearchRequest",
@@ -265,6 +270,7 @@ __all__ = [
     "ShardsAdd",
     "ShardsPlaced",
     "SlowStatement",
+    "StagingCollection",
     "TimeUnit",
     "TokenRange",
     "Topology",
@@ -2307,6 +2313,154 @@ class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Where the next page begins; missing on the last."""
 
 
+class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What a collection is to be. What is omitted stays as it is."""
+
+    name: str
+    """Its name."""
+
+    model: Model | None = None
+    """Its model. With it a missing collection is created."""
+
+    options: CollectionOptionsChange | None = None
+    """The options to set."""
+
+    schema: CollectionSchemaChange | None = None
+    """Its schema, which all documents must satisfy. Defaults are filled in where they do not."""
+
+    drop_schema: bool | None = None
+    """Whether to drop its schema. Default: false."""
+
+    indexes: list[IndexCreate] | None = None
+    """All its indexes. Those that foreign keys and graphs need are kept or added."""
+
+    drop: bool | None = None
+    """Whether to drop it with its data, if it exists. Default: false."""
+
+    load: bool | None = None
+    """Whether it is new, with the documents that are written to a staging collection. Default: false."""
+
+    replace: bool | None = None
+    """With `load`: whether it may replace an existing collection. Default: false."""
+
+
+class EdgeDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """An edge collection of a graph, with its source and target collections."""
+
+    collection: str
+    """Its name."""
+
+    from_: list[str] = msgspec.field(name="from")
+    """The collections of the entities at which its edges begin."""
+
+    to: list[str]
+    """The collections of the entities at which its edges end."""
+
+
+class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A graph to create."""
+
+    name: str
+    """Its name."""
+
+    edge_definitions: list[EdgeDefinition]
+    """Its collections of edges."""
+
+    orphan_collections: list[str] | None = None
+    """Collections of entities that need not have edges."""
+
+    integrity: bool | None = None
+    """Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes
+    its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background.
+    Default: false.
+    """
+
+
+class SchemaChangeRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """The wanted definitions. Other collections and graphs stay as they are."""
+
+    collections: list[CollectionChange] | None = None
+    """The collections to create, change, replace or drop."""
+
+    graphs: list[GraphCreate] | None = None
+    """The graphs to create or replace. Their missing collections are created."""
+
+    drop_graphs: list[str] | None = None
+    """The graphs to drop, if they exist."""
+
+    label: str | None = None
+    """What the change is for."""
+
+    lenient: bool | None = None
+    """Whether an index, a constraint or a graph that is refused or violated is left out, and listed in `violations`.
+    A violated primary key fails the change all the same. Default: false.
+    """
+
+
+class StagingCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Where the documents of a new collection are written."""
+
+    collection: str
+    """The name that it will get."""
+
+    name: str
+    """Its name until then."""
+
+
+class ConstraintViolation(msgspec.Struct, kw_only=True, frozen=True):
+    """A definition that is refused, or that documents violate."""
+
+    collection: str
+    """Its collection; empty for a refused graph."""
+
+    kind: str
+    """`schema`, `primary_key`, `check`, `foreign_key`, `index` or `graph`."""
+
+    name: str
+    """Its name; empty for a schema and a primary key."""
+
+    detail: str
+    """What is wrong."""
+
+    count: int
+    """How many documents violate it; 0 if it is refused. The build of a unique index stops at ten duplicate values."""
+
+    keys: list[str]
+    """The keys of up to ten of them."""
+
+
+class SchemaChange(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A change of several collections and graphs."""
+
+    change_id: str
+    """Its id, and that of its job."""
+
+    label: str
+    """What it is for."""
+
+    state: str
+    """From `finishing` on it is published, and cannot be canceled. `discarding` leads to `failed` or `canceled`."""
+
+    staging: list[StagingCollection]
+    """While it is `loading`, the collections to write to."""
+
+    violations: list[ConstraintViolation]
+    """Why it has failed, or what a lenient change has left out."""
+
+    error: str | None = None
+    """Why it has ended early."""
+
+
+class SchemaChangeList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of schema changes."""
+
+    items: list[SchemaChange]
+    """The changes."""
+
+    cursor: str | None = None
+    """The cursor of the next page; missing on the last."""
+
+
 class GraphEdges(msgspec.Struct, kw_only=True, frozen=True):
     """A collection of edges in a graph."""
 
@@ -2361,38 +2515,6 @@ class GraphList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     cursor: str | None = None
     """Where the next page begins; missing on the last."""
-
-
-class EdgeDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
-    """An edge collection of a graph, with its source and target collections."""
-
-    collection: str
-    """Its name."""
-
-    from_: list[str] = msgspec.field(name="from")
-    """The collections of the entities at which its edges begin."""
-
-    to: list[str]
-    """The collections of the entities at which its edges end."""
-
-
-class GraphCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A graph to create."""
-
-    name: str
-    """Its name."""
-
-    edge_definitions: list[EdgeDefinition]
-    """Its collections of edges."""
-
-    orphan_collections: list[str] | None = None
-    """Collections of entities that need not have edges."""
-
-    integrity: bool | None = None
-    """Whether both ends of each edge must exist in the collections of its definition. Deleting a vertex then deletes
-    its edges. Indexes on `_from` and `_to` are created, and existing edges are validated in the background.
-    Default: false.
-    """
 
 
 class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -3223,7 +3345,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     kind: str
     """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
-    `rebalance`, `repair`, `restore` or `validation`. Later releases may add kinds.
+    `rebalance`, `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.
     """
 
     description: str | None = None

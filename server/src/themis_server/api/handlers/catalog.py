@@ -186,7 +186,7 @@ class CatalogHandlers:
         (namespace,) = call.path_values()
         await self._freshness.confirm_all()
         self._catalog.namespace(namespace)
-        collections = self._catalog.collections.get(namespace, {})
+        collections = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
         return page_by_name(call, f"collections/{namespace}", collections, self._describe)
 
     async def create_collection(self, call: Call) -> Response:
@@ -204,7 +204,7 @@ class CatalogHandlers:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
             if options != CollectionOptions() or not self._catalog.creates_on_write(namespace):
                 await self._gateway.access.require(call.principal, "admin", namespace)
-            self._check_images(body.model, options)
+            options.check(body.model)
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))
@@ -233,7 +233,7 @@ class CatalogHandlers:
                 await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             ).collection
             options = _merge_options(old.record.options, body.options)
-            self._check_images(old.record.model, options)
+            options.check(old.record.model)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._describe(changed)))
             await self._catalog.alter_collection(
@@ -247,15 +247,6 @@ class CatalogHandlers:
         if _merge_options(CollectionOptions(), body.options).change_images:
             await self._activate_images(namespace, name)
         return response
-
-    def _check_images(self, model: str, options: CollectionOptions) -> None:
-        if not options.change_images:
-            return
-        if model == "timeseries":
-            raise ThemisServerError(ErrorCode.INVALID_BODY, "time series have no change feed; leave out change_images")
-        if not options.change_feed:
-            detail = "change_images needs the option change_feed; turn both on, or both off"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail)
 
     async def _activate_images(self, namespace: str, name: str) -> None:
         """Return once every write is recorded. A replayed request gets here too: the first may have failed here."""

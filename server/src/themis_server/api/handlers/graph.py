@@ -77,14 +77,10 @@ class GraphHandlers:
         (namespace,) = call.path_values()
         raw = await call.body()
         body = decode_body(_create, raw, strict=self._strict_json)
-        orphans = () if body.orphan_collections is msgspec.UNSET else tuple(body.orphan_collections)
-        edges = [EdgeDefinition(edge.collection, tuple(edge.from_), tuple(edge.to)) for edge in body.edge_definitions]
-        if integrity := body.integrity is True:
-            _check_enforceable(edges)
+        record = graph_record(body, self._clock.unix_ms())
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
-            record = GraphRecord(tuple(edges), orphans, self._clock.unix_ms(), integrity)
             outcome = (201, _encode(_graph_model(Graph(namespace, body.name, record, 0))))
             exists = body.name in self._freshness.catalog.graphs.in_namespace(namespace)  # then that is the error
             quotas = self._gateway.storage_quotas
@@ -93,7 +89,7 @@ class GraphHandlers:
             return outcome
 
         response = await run_idempotent(self._changes, call, raw, create)
-        if integrity:
+        if record.integrity:
             # Outside the idempotent part: a retry must also wait for the shards.
             await self._freshness.confirm_all()
             await self._graphs.activate(namespace, body.name)
@@ -165,6 +161,15 @@ def _use_namespace(call: Call, start: str, given: str | msgspec.UnsetType) -> st
     namespace = _NAMESPACE if given is msgspec.UNSET else given
     call.use(namespace_of(start) if start[:4].lower() == "urn:" else namespace)
     return namespace
+
+
+def graph_record(body: models.GraphCreate, now_ms: int) -> GraphRecord:
+    """Return the graph that a request defines; raises invalid_body."""
+    orphans = () if body.orphan_collections is msgspec.UNSET else tuple(body.orphan_collections)
+    edges = [EdgeDefinition(edge.collection, tuple(edge.from_), tuple(edge.to)) for edge in body.edge_definitions]
+    if integrity := body.integrity is True:
+        _check_enforceable(edges)
+    return GraphRecord(tuple(edges), orphans, now_ms, integrity)
 
 
 def _check_enforceable(edges: Sequence[EdgeDefinition]) -> None:

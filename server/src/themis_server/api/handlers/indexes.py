@@ -32,7 +32,6 @@ from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.sampling import sample_fields_of
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
@@ -42,6 +41,7 @@ from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog_records import GEO, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.foreign_key_changes import check_index_drop
+from themis_server.security.rights import Principal
 from themis_server.shard.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
@@ -117,17 +117,13 @@ class IndexHandlers:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             expressions -= await self._known_paths(handle, body)
         requested = self._record_of(body, expressions)
-        is_unique, is_global = requested.uniqueness is not None, requested.is_global
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
-            if (is_unique or is_global) and collection.record.model == SERIES_MODEL:
-                which, pointer = ("unique", "/unique") if is_unique else ("global", "/scope")
-                detail = f"a time series collection cannot have a {which} index: it generates its own documents"
-                raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+            indexes.require_supported(requested, collection.record.model)
             named = requested
-            if is_global and body.name is msgspec.UNSET:
+            if requested.is_global and body.name is msgspec.UNSET:
                 siblings = indexes.indexes_of(self._catalog, collection)
                 named = msgspec.structs.replace(requested, name=global_index_name(requested.name, siblings))
             existing = indexes.find_identical(self._catalog, collection, named)
@@ -152,14 +148,18 @@ class IndexHandlers:
         call.query()
         name = QualifiedName(*call.path_values())
         body = decode_body(_create, await call.body(), strict=self._strict_json)
+        return Response(200, _encode(_index_model(await self.parse(name, body, call.principal), 0.0)))
+
+    async def parse(self, name: QualifiedName, body: models.IndexCreate, principal: Principal) -> IndexRecord:
+        """Return the index that a definition would give a collection, which may be missing; raises invalid_body."""
         if expressions := apparent_expressions(body):
             try:
-                handle = await self._gateway.resolve(name, Action.READ, principal=call.principal)
+                handle = await self._gateway.resolve(name, Action.READ, principal=principal)
                 expressions -= await self._known_paths(handle, body)
             except ThemisServerError as error:
                 if error.code not in (ErrorCode.NAMESPACE_NOT_FOUND, ErrorCode.COLLECTION_NOT_FOUND):
                     raise
-        return Response(200, _encode(_index_model(self._record_of(body, expressions), 0.0)))
+        return self._record_of(body, expressions)
 
     async def _known_paths(self, handle: CollectionHandle, body: models.IndexCreate) -> set[str]:
         """Return paths that are in use. Releases before 0.5 took any field for a path, even `length(cm)`."""

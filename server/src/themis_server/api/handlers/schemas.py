@@ -22,7 +22,6 @@ from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import indexes, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
@@ -82,16 +81,12 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
-        record = await self._usable_record(namespace, raw)
+        record = await self.parse(namespace, raw)
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
-            if collection.record.model == SERIES_MODEL:
-                raise ThemisServerError(
-                    ErrorCode.COLLECTION_MODEL_MISMATCH,
-                    "a time series collection cannot have a schema: it generates its own documents",
-                )
+            schemas.require_supported(collection.record.model)
             planned, extras = plan_schema(self._catalog, collection, record)
             status = SchemaStatus(True, False, 0, ())
             outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
@@ -113,7 +108,7 @@ class SchemaHandlers:
         call.query()
         call.path_values()
         # Not in the queue of the namespace, where a reader could delay the validation of writes.
-        schema = Schema(await self._usable_record(f"user {call.principal.user}", await call.body()), 0)
+        schema = Schema(await self.parse(f"user {call.principal.user}", await call.body()), 0)
         status = SchemaStatus(False, False, 0, ())
         return Response(200, _encode(_schema_model(schema, status, ReferenceStatus(is_checked=False))))
 
@@ -142,8 +137,8 @@ class SchemaHandlers:
         if collection is not None and collection.schema is not None and collection.schema.record.is_fenced:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
-    async def _usable_record(self, queue: str, raw: bytes) -> SchemaRecord:
-        """Parse a schema change; raises invalid_body."""
+    async def parse(self, queue: str, raw: bytes) -> SchemaRecord:
+        """Parse a schema, which is compiled in a `queue` of the workers; raises invalid_body."""
         record = await self._record(queue, raw)
         null_removes = (record.schema or {}).get(NULL_REMOVES, False)
         if not isinstance(null_removes, bool):

@@ -58,6 +58,8 @@ _Entry = TypeVar("_Entry")
 ATTEMPT_RESULTS: Final = ("committed", "failed", "replayed", "retried", "error")
 _RETRY_S: Final = 10.0
 """No attempt begins after this long."""
+_FENCES_MAX: Final = 512
+"""That are sent at once."""
 _BACKGROUND_RETRY_S: Final = 26.0
 """Enough to reach the longest lease."""
 _READS_PER_LEASE_MS: Final = 5
@@ -507,17 +509,23 @@ class TransactionService:
         Raises:
             ThemisServerError: not every shard has confirmed it.
         """
-        command = SetWriteFence(collection.id, revision)
+        await self.fence_all([collection.id], revision)
+
+    async def fence_all(self, ids: Sequence[int], revision: int) -> None:
+        """Like `fence`, for many collections of one namespace at once."""
 
         async def send(places: list[Placement]) -> None:
-            for reply in (await self.driver.send({place.group: command for place in places})).values():
-                if isinstance(reply, ThemisServerError):
-                    raise reply
-                if reply.status == StepStatus.RULES_TOO_OLD:
-                    raise rules_too_old()
+            fences = [(place.group, SetWriteFence(number, revision)) for number in ids for place in places]
+            for start in range(0, len(fences), _FENCES_MAX):
+                for result in await self.shards.transact(fences[start : start + _FENCES_MAX]):
+                    if isinstance(result, ThemisServerError):
+                        raise result
+                    if result[0].status == StepStatus.RULES_TOO_OLD:
+                        raise rules_too_old()
 
-        await self.shards.on_every_shard(send, [collection.id])
-        await self.shards.await_intents([collection.id])
+        if ids:
+            await self.shards.on_every_shard(send, ids)
+            await self.shards.await_intents(ids)
 
 
 def is_conflict(failure: ItemFailure) -> bool:

@@ -30,6 +30,7 @@ from themis_server.maintenance.routed_indexes.load_tasks import EVERYTHING, Gap
 from themis_server.maintenance.routed_indexes.loader import EntryLoader
 from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
 from themis_server.maintenance.routed_indexes.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
+from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.statemachine.command import Write, WriteOp
@@ -73,22 +74,34 @@ class RoutedIndexBuild:
         Raises:
             ThemisServerError: the step can be repeated.
         """
-        target, revision = self._target(), self._catalog.revision
-        if target is None or target.stage == Stage.READY:
+        target = self._target()
+        if target is None or (advanced := await self._advance(target, self._catalog.revision)) is None:
             return ()
+        async with self._catalog_lock:
+            await indexes.advance(self._catalog, target.collection, target.index, advanced)
+        return target.index.hidden_ids if advanced.failure is not None and self._target() is None else ()
+
+    async def finish_stage(self, index: IndexRecord) -> IndexRecord:
+        """Take the steps of a stage that the caller has fenced; return the index in the next, for it to store."""
+        while (target := self._target()) is not None and target.index == index:
+            if (advanced := await self._advance(target, None)) is not None:
+                return advanced
+            await self._pace()
+        raise ThemisServerError(ErrorCode.METADATA_CONFLICT, f"the index {index.name} has changed", retry_after_s=0)
+
+    async def _advance(self, target: Target, fence_revision: int | None) -> IndexRecord | None:
+        """Take one step; return the index in its next stage if that has finished this one."""
+        if target.stage == Stage.READY:
+            return None
         if target.stage == Stage.DELETE_ONLY and not await target.can_begin():
             await asyncio.sleep(_POLL_S)
-            return ()
+            return None
         self._stored = await _read_cursor(self._gateway, target)
         if self._fenced != target.stage:
-            await self._fence(target, revision)
+            await self._fence(target, fence_revision)
         if (following := await self._work(target)) is None:
-            return ()
-        cursor = self._cursor(target) if following == Stage.READY else Cursor()
-        async with self._catalog_lock:
-            await target.advance(following, cursor)
-        has_failed = bool(cursor.duplicates or cursor.oversized_key) and not target.index.recovery
-        return target.index.hidden_ids if has_failed and self._target() is None else ()
+            return None
+        return target.advanced(following, self._cursor(target) if following == Stage.READY else Cursor())
 
     def _target(self) -> Target | None:
         if (collection := self._catalog.by_id.get(self._collection_id)) is not None:
@@ -100,8 +113,9 @@ class RoutedIndexBuild:
     def _cursor(self, target: Target) -> Cursor:
         return Cursor() if self._stored is None else target.decode(self._stored)
 
-    async def _fence(self, target: Target, revision: int) -> None:
-        await self._service.fence(target.collection, revision)
+    async def _fence(self, target: Target, revision: int | None) -> None:
+        if revision is not None:
+            await self._service.fence(target.collection, revision)
         if target.stage > Stage.LOADING and (load := self._cursor(target).load) is not None:
             shards, snapshots = self._service.shards, self._gateway.snapshots
             self._changed = await changes_since(load.baseline, shards, snapshots, target.collection.id, self._pace)
@@ -222,8 +236,8 @@ async def progress(gateway: Gateway, collection: Collection, index: IndexRecord)
 
 
 def _target_of(gateway: Gateway, collection: Collection, index: IndexRecord, hidden_id: int) -> Target:
-    parts = gateway.catalog_sync.catalog, gateway.transaction_service.shards, collection, index
-    return ClaimTarget(*parts) if hidden_id == index.claims else CopyTarget(*parts)
+    parts = gateway.transaction_service.shards, collection, index
+    return ClaimTarget(gateway.catalog_sync.catalog, *parts) if hidden_id == index.claims else CopyTarget(*parts)
 
 
 async def _read_cursor(gateway: Gateway, target: Target) -> bytes | None:

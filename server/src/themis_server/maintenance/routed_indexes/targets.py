@@ -69,8 +69,8 @@ class Target(Protocol):
         """Whether the shards can take entries."""
         ...
 
-    async def advance(self, stage: Stage, cursor: Cursor) -> None:
-        """Enter a stage, unless the index has changed. In place of the last, fail for what the cursor has found."""
+    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
+        """Return the index in a stage. In place of the last, it fails for what the cursor has found."""
         ...
 
     def decode(self, document: bytes) -> Cursor:
@@ -118,12 +118,12 @@ class ClaimTarget:
         """Claims need no preparation."""
         return True
 
-    async def advance(self, stage: Stage, cursor: Cursor) -> None:
+    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
         """A rebuilt index stays in force despite duplicates."""
         error = self._failure(cursor)
         failure = None if error is None else BuildFailure(error.code, error.detail, error.fields, cursor.duplicates)
         state = _UNIQUENESS[stage] if failure is None or self.index.recovery else Uniqueness.FAILED
-        await indexes.advance(self._catalog, self.collection, self.index, state, failure)
+        return indexes.in_state(self.index, state, failure)
 
     def decode(self, document: bytes) -> Cursor:
         """Return a stored cursor."""
@@ -226,9 +226,8 @@ class _CopyCursor(msgspec.Struct, rename={"after": "_key", "documents": "_id", "
 class CopyTarget:
     """The `Target` of a global index."""
 
-    def __init__(self, catalog: Catalog, shards: Shards, collection: Collection, index: IndexRecord) -> None:
+    def __init__(self, shards: Shards, collection: Collection, index: IndexRecord) -> None:
         assert index.copy_state is not None
-        self._catalog = catalog
         self._shards = shards
         self.collection = collection
         self.index = index
@@ -239,9 +238,9 @@ class CopyTarget:
         """The shards get the local index of the copies while there are none, so it needs no backfill."""
         return (await build_progress(self._shards, self.hidden))[self.index.number] == 1
 
-    async def advance(self, stage: Stage, cursor: Cursor) -> None:
-        """Enter a stage."""
-        await indexes.advance_copies(self._catalog, self.collection, self.index, CopyState[stage.name])
+    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
+        """Return the index in a stage."""
+        return msgspec.structs.replace(self.index, copy_state=CopyState[stage.name])
 
     def decode(self, document: bytes) -> Cursor:
         """Return a stored cursor."""

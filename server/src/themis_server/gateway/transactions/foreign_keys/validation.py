@@ -163,7 +163,7 @@ class ReferenceValidator:
         wanted: list[tuple[Replica, _Definition]] = []
         for replica, child in self._worklist.due():
             reports = replica.reports.references
-            definitions = sorted({(child.id, key.revision) for key in self._keys.by_child.get(child.id, ())})
+            definitions = sorted({(child.id, key.revision) for key in self._keys.published(child.id)})
             if unproven := [one for one in definitions if one not in reports or reports[one].violated]:
                 wanted += [(replica, definition) for definition in unproven]
             else:
@@ -223,10 +223,13 @@ class ReferenceValidator:
         keys, child = self._catalog.foreign_keys.defined_at(revision, [number]), self._catalog.by_id.get(number)
         if child is None or not keys:
             return False
+        if self._catalog.schema_changes.proves(number, keys[0].graph, revision):
+            reports.references[definition] = ReferenceReport(number, revision, 0, [], [])
+            return False
         if definition not in self._fenced:
             await self._fence([number], revision)
             self._fenced.add(definition)
-        if self.is_paused(child):
+        if self.is_paused(child) or self._catalog.schema_changes.awaits_backfill(number):
             return False
         if scan is None or scan.ended_s is not None:
             counts = self._shards.responses(await self._shards.count([number, *_parents(keys)], STRONG))
@@ -236,8 +239,8 @@ class ReferenceValidator:
             scan = self._scans[scan_key] = _Scan(versions)
         request = PageRequest(place, number, scan.after, _ENTITIES, _PAGE_BYTES)
         ((page, _),) = await self._shards.pages([request], STRONG)
-        for (uuid, stored), violated in (await self._violations(child, keys, page.pairs)).items():
-            scan.violated |= violated
+        for (uuid, stored), violated in (await self.violations(child, keys, page.pairs)).items():
+            scan.violated |= {key.name for key in violated}
             if keys[0].graph or await _conforms(child, uuid, stored):  # else the schema's own scan counts it
                 scan.violations += 1
                 scan.first += [uuid][: FIRST_MAX - len(scan.first)]
@@ -254,11 +257,19 @@ class ReferenceValidator:
         )
         return False
 
-    async def _violations(
-        self, child: Collection, keys: Sequence[ForeignKey], pairs: Sequence[tuple[bytes, bytes]]
-    ) -> dict[tuple[bytes, bytes], set[str]]:
-        """Return the children, as (uuid, stored form), that violate foreign keys, with the names of those."""
-        documents = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
+    async def violations(
+        self,
+        child: Collection,
+        keys: Sequence[ForeignKey],
+        pairs: Sequence[tuple[bytes, bytes]],
+        backfilled: Mapping[bytes, bytes] = {},
+    ) -> dict[tuple[bytes, bytes], list[ForeignKey]]:
+        """Return the children, as (uuid, stored form), that violate fenced foreign keys, with those.
+
+        `backfilled` has, by uuid, the documents to judge in place of the stored ones.
+        """
+        read = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
+        documents = read | {uuid: orjson.loads(document) for uuid, document in backfilled.items()}
         suspects: dict[bytes, list[ForeignKey]] = {}
         for key in keys:
             for uuid in await self._orphans(key, documents):
@@ -266,12 +277,12 @@ class ReferenceValidator:
         async for uuid, key in self._duplicates(child, keys, documents):
             suspects.setdefault(uuid, []).append(key)
         # Since the page was read, a child may have been deleted or moved, and then its parent deleted.
-        prefix, violations = keys[0].child.to_bytes(4), dict[tuple[bytes, bytes], set[str]]()
+        prefix, violations = keys[0].child.to_bytes(4), dict[tuple[bytes, bytes], list[ForeignKey]]()
         async for child_key, stored in self._read([prefix + uuid for uuid in suspects]):
             if stored is not None:
                 uuid, current = child_key[4:], orjson.loads(values.document_of(stored))
-                if names := {key.name for key in suspects[uuid] if key.values(current) == key.values(documents[uuid])}:
-                    violations[uuid, stored] = names
+                if violated := [key for key in suspects[uuid] if key.values(current) == key.values(read[uuid])]:
+                    violations[uuid, stored] = list(dict.fromkeys(violated))
         return dict(sorted(violations.items()))
 
     async def _orphans(self, key: ForeignKey, documents: Mapping[bytes, dict[str, Any]]) -> list[bytes]:

@@ -92,7 +92,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * would create: one with default options.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param name its name
    * @param model its model
@@ -209,8 +210,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    *
    * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param settings the optional arguments
@@ -247,7 +248,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * cannot be dropped.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -278,8 +280,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    * integrity.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -312,7 +314,8 @@ abstract class AsyncCollectionCalls extends AsyncGraphCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_EXISTS}, {@link ErrorCode#RESTORE_CONFLICT}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param collection the name of the collection
    * @param name the new name, in the same namespace

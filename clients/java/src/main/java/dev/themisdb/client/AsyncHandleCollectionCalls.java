@@ -57,7 +57,8 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    * would create: one with default options.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param model its model
    * @param settings the optional arguments
@@ -163,8 +164,8 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    *
    * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param settings the optional arguments
    * @param options the call options
@@ -198,7 +199,8 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    * cannot be dropped.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param options the call options
    * @return the name
@@ -227,8 +229,8 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    * integrity.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param options the call options
    * @return a collection
@@ -259,7 +261,8 @@ abstract class AsyncHandleCollectionCalls extends AsyncHandleIndexCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_EXISTS}, {@link ErrorCode#RESTORE_CONFLICT}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param name the new name, in the same namespace
    * @param options the call options

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The client's methods for indexes, schemas and saved queries. */
-abstract class AsyncIndexCalls extends AsyncAdminCalls {
+abstract class AsyncIndexCalls extends AsyncSchemaChangeCalls {
 
   AsyncIndexCalls() {}
 
@@ -108,7 +108,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * search builds one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or an error common to all calls.
+   * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes and expressions, in order
@@ -185,8 +186,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common
-   * to all calls.
+   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param index the name of the index
@@ -370,7 +371,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param collection the name of the collection
    * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
@@ -408,8 +410,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * <p>Documents stay as they are.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -489,8 +491,8 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    *
    * <p>It is visible to all readers of the namespace. The query is neither validated nor run.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT}, or an
-   * error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -525,7 +527,7 @@ abstract class AsyncIndexCalls extends AsyncAdminCalls {
    * <p>Nothing else changes.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_NOT_FOUND},
-   * or an error common to all calls.
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param name the name of the saved query
    * @param options the call options

@@ -36,7 +36,8 @@ abstract class AsyncNamespaceCalls extends AsyncCollectionCalls {
    * <p>A sequence starts at 1 on first use. Each number is returned once, and is greater than all
    * that were returned before the call. A transaction that aborts does not give its numbers back.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT},
+   * or an error common to all calls.
    *
    * @param sequence the name of the sequence
    * @param options the call options
@@ -110,7 +111,8 @@ abstract class AsyncNamespaceCalls extends AsyncCollectionCalls {
    *
    * <p>A name that is taken is 409 namespace_exists.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_EXISTS}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_EXISTS}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or
+   * an error common to all calls.
    *
    * @param name its name
    * @param settings the optional arguments
@@ -170,7 +172,8 @@ abstract class AsyncNamespaceCalls extends AsyncCollectionCalls {
    *
    * <p>Options omitted from the body are unchanged.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT},
+   * or an error common to all calls.
    *
    * @param namespace the name of the namespace
    * @param settings the optional arguments
@@ -204,8 +207,8 @@ abstract class AsyncNamespaceCalls extends AsyncCollectionCalls {
    * <p>Without {@code force=true} only an empty namespace is dropped; with it, all its collections
    * and their data are dropped too.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param namespace the name of the namespace
    * @param force whether to drop the collections of the namespace, and their data, with it

@@ -213,8 +213,8 @@ abstract class AsyncSeriesCalls extends AsyncJobCalls {
    * changes only {@code interval_s}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#DOWNSAMPLING_RULE_EXISTS}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an
-   * error common to all calls.
+   * {@link ErrorCode#DOWNSAMPLING_RULE_EXISTS}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection a collection of model timeseries
    * @param into the target collection, a different one in the same namespace
@@ -260,7 +260,8 @@ abstract class AsyncSeriesCalls extends AsyncJobCalls {
    * <p>Both collections keep their points.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link
-   * ErrorCode#DOWNSAMPLING_RULE_NOT_FOUND}, or an error common to all calls.
+   * ErrorCode#DOWNSAMPLING_RULE_NOT_FOUND}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param into the collection that the rule writes to
    * @param options the call options

@@ -89,7 +89,8 @@ abstract class CollectionCalls extends GraphCalls {
    * would create: one with default options.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param name its name
    * @param model its model
@@ -203,8 +204,8 @@ abstract class CollectionCalls extends GraphCalls {
    *
    * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param settings the optional arguments
@@ -241,7 +242,8 @@ abstract class CollectionCalls extends GraphCalls {
    * cannot be dropped.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -272,8 +274,8 @@ abstract class CollectionCalls extends GraphCalls {
    * integrity.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -306,7 +308,8 @@ abstract class CollectionCalls extends GraphCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_EXISTS}, {@link ErrorCode#RESTORE_CONFLICT}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param collection the name of the collection
    * @param name the new name, in the same namespace

@@ -84,7 +84,8 @@ abstract class GraphCalls extends IndexCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#GRAPH_EXISTS}, {@link
-   * ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param name its name
    * @param edgeDefinitions its collections of edges
@@ -148,8 +149,8 @@ abstract class GraphCalls extends IndexCalls {
    *
    * <p>Its collections and their data are kept.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, or an
-   * error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#GRAPH_NOT_FOUND}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param graph the name of the graph
    * @param options the call options

@@ -56,7 +56,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * would create: one with default options.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_EXISTS},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param model its model
    * @param settings the optional arguments
@@ -160,8 +161,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    *
    * <p>Options omitted from the body are unchanged. The model cannot be changed.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param settings the optional arguments
    * @param options the call options
@@ -195,7 +196,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * cannot be dropped.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param options the call options
    * @return the name
@@ -224,8 +226,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    * integrity.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param options the call options
    * @return a collection
@@ -256,7 +258,8 @@ abstract class HandleCollectionCalls extends HandleIndexCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_EXISTS}, {@link ErrorCode#RESTORE_CONFLICT}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param name the new name, in the same namespace
    * @param options the call options

@@ -18,7 +18,7 @@ import dev.themisdb.client.generated.SavedQueryList;
 import java.util.List;
 
 /** The client's methods for indexes, schemas and saved queries. */
-abstract class IndexCalls extends AdminCalls {
+abstract class IndexCalls extends SchemaChangeCalls {
 
   IndexCalls() {}
 
@@ -105,7 +105,8 @@ abstract class IndexCalls extends AdminCalls {
    * search builds one.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, or an error common to all calls.
+   * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes and expressions, in order
@@ -182,8 +183,8 @@ abstract class IndexCalls extends AdminCalls {
    * <p>Queries continue without it. Its disk space is reclaimed in the background.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common
-   * to all calls.
+   * {@link ErrorCode#INDEX_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param index the name of the index
@@ -364,7 +365,8 @@ abstract class IndexCalls extends AdminCalls {
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
-   * ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error common to all calls.
+   * ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common
+   * to all calls.
    *
    * @param collection the name of the collection
    * @param schema a JSON Schema (2020-12). References resolve only within it, by pointer, {@code
@@ -402,8 +404,8 @@ abstract class IndexCalls extends AdminCalls {
    * <p>Documents stay as they are.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, or an error
-   * common to all calls.
+   * {@link ErrorCode#SCHEMA_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -482,8 +484,8 @@ abstract class IndexCalls extends AdminCalls {
    *
    * <p>It is visible to all readers of the namespace. The query is neither validated nor run.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT}, or an
-   * error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT},
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -518,7 +520,7 @@ abstract class IndexCalls extends AdminCalls {
    * <p>Nothing else changes.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_NOT_FOUND},
-   * or an error common to all calls.
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param name the name of the saved query
    * @param options the call options

@@ -195,10 +195,14 @@ public final class Additions {
           Map.entry("streamChanges?array_matching", "0.6"),
           Map.entry("vectorSearch/array_matching", "0.6"),
           Map.entry("writeDocuments/array_matching", "0.6"),
+          Map.entry("commitSchemaChange", "0.7"),
           Map.entry("createDownsamplingRule", "0.7"),
           Map.entry("dropDownsamplingRule", "0.7"),
+          Map.entry("getSchemaChange", "0.7"),
           Map.entry("listDownsamplingRules", "0.7"),
-          Map.entry("search", "0.7"));
+          Map.entry("listSchemaChanges", "0.7"),
+          Map.entry("search", "0.7"),
+          Map.entry("startSchemaChange", "0.7"));
 
   private Additions() {}
 }

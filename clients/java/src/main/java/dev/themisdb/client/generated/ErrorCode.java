@@ -542,6 +542,15 @@ public enum ErrorCode {
   CONVERSION_CONFLICT("conversion_conflict", 409, "Conversion conflict", Retryable.NO, false),
 
   /**
+   * 409: The request does not fit an unfinished schema change, or other work on its collections.
+   * Nothing was changed.
+   *
+   * <p>What to do: Wait for the job that {@code detail} names, or cancel it.
+   */
+  SCHEMA_CHANGE_CONFLICT(
+      "schema_change_conflict", 409, "Schema change conflict", Retryable.NO, false),
+
+  /**
    * 409: The node cannot be drained or removed because it holds data that no other node would have;
    * {@code detail} says which. Nothing was changed.
    *

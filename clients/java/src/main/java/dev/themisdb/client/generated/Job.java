@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param jobId its id. That of a detached query is the id of the query
  * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
  *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance}, {@code
- *     repair}, {@code restore} or {@code validation}. Later releases may add kinds
+ *     repair}, {@code restore}, {@code schema_change} or {@code validation}. Later releases may add
+ *     kinds
  * @param description what it works on; null if absent
  * @param namespace its tenant; missing for work on the cluster; null if absent
  * @param collection its collection, if it has one; null if absent
@@ -76,7 +77,8 @@ public record Job(
    * @param jobId its id. That of a detached query is the id of the query
    * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
    *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance},
-   *     {@code repair}, {@code restore} or {@code validation}. Later releases may add kinds
+   *     {@code repair}, {@code restore}, {@code schema_change} or {@code validation}. Later
+   *     releases may add kinds
    * @param description what it works on; null if absent
    * @param namespace its tenant; missing for work on the cluster; null if absent
    * @param collection its collection, if it has one; null if absent

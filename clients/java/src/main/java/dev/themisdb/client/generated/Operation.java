@@ -807,6 +807,62 @@ public enum Operation {
       Routing.ALL,
       true),
 
+  /** List the schema changes of a namespace. */
+  LIST_SCHEMA_CHANGES(
+      "listSchemaChanges",
+      "GET",
+      "/namespaces/{namespace}/schema-changes",
+      List.of("namespace"),
+      List.of("limit", "cursor"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Change many collections and graphs, all or nothing. */
+  START_SCHEMA_CHANGE(
+      "startSchemaChange",
+      "POST",
+      "/namespaces/{namespace}/schema-changes",
+      List.of("namespace"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(202),
+      Routing.LEADER,
+      false),
+
+  /** Get the state or the outcome of a schema change. */
+  GET_SCHEMA_CHANGE(
+      "getSchemaChange",
+      "GET",
+      "/namespaces/{namespace}/schema-changes/{change_id}",
+      List.of("namespace", "change_id"),
+      List.of("max_wait_ms"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** End the loading of a schema change. */
+  COMMIT_SCHEMA_CHANGE(
+      "commitSchemaChange",
+      "POST",
+      "/namespaces/{namespace}/schema-changes/{change_id}/commit",
+      List.of("namespace", "change_id"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(202),
+      Routing.LEADER,
+      false),
+
   /** List the graphs of a namespace. */
   LIST_GRAPHS(
       "listGraphs",

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AdminHistoryOptions;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.CommitSchemaChangeOptions;
 import dev.themisdb.client.CreateDownsamplingRuleOptions;
 import dev.themisdb.client.CreateExportOptions;
 import dev.themisdb.client.CreateGraphOptions;
@@ -16,6 +17,7 @@ import dev.themisdb.client.CreateTokenOptions;
 import dev.themisdb.client.CreateUserOptions;
 import dev.themisdb.client.DownsamplePointsOptions;
 import dev.themisdb.client.GetImportOptions;
+import dev.themisdb.client.GetSchemaChangeOptions;
 import dev.themisdb.client.GrantRoleOptions;
 import dev.themisdb.client.ListAuditEventsOptions;
 import dev.themisdb.client.ListTokensOptions;
@@ -31,6 +33,7 @@ import dev.themisdb.client.SetQuotaOptions;
 import dev.themisdb.client.SetSchemaOptions;
 import dev.themisdb.client.StartImportOptions;
 import dev.themisdb.client.StartQueryOptions;
+import dev.themisdb.client.StartSchemaChangeOptions;
 import dev.themisdb.client.VerifyAuditLogOptions;
 import dev.themisdb.client.generated.AccessMode;
 import dev.themisdb.client.generated.AccessRefusalList;
@@ -76,6 +79,7 @@ import dev.themisdb.client.generated.Quota;
 import dev.themisdb.client.generated.RejectedRow;
 import dev.themisdb.client.generated.ReplicasSet;
 import dev.themisdb.client.generated.SavedQuery;
+import dev.themisdb.client.generated.SchemaChange;
 import dev.themisdb.client.generated.ShardChanged;
 import dev.themisdb.client.generated.User;
 import dev.themisdb.client.generated.VersionInfo;
@@ -434,6 +438,78 @@ public final class AsyncAdmin {
    */
   public CompletableFuture<String> dropSchema(String collection) {
     return client.dropSchema(collection);
+  }
+
+  /**
+   * Lists the schema changes of a namespace.
+   *
+   * @return the changes
+   */
+  public CompletableFuture<List<SchemaChange>> listSchemaChanges() {
+    return client.listSchemaChanges();
+  }
+
+  /**
+   * Changes many collections and graphs, all or nothing.
+   *
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> startSchemaChange() {
+    return client.startSchemaChange();
+  }
+
+  /**
+   * Changes many collections and graphs, all or nothing.
+   *
+   * @param arguments the optional arguments
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> startSchemaChange(StartSchemaChangeOptions arguments) {
+    return client.startSchemaChange(arguments);
+  }
+
+  /**
+   * Gets the state or the outcome of a schema change.
+   *
+   * @param changeId the id of the schema change
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> getSchemaChange(String changeId) {
+    return client.getSchemaChange(changeId);
+  }
+
+  /**
+   * Gets the state or the outcome of a schema change.
+   *
+   * @param changeId the id of the schema change
+   * @param arguments the optional arguments
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> getSchemaChange(
+      String changeId, GetSchemaChangeOptions arguments) {
+    return client.getSchemaChange(changeId, arguments);
+  }
+
+  /**
+   * Ends the loading of a schema change.
+   *
+   * @param changeId the id of the schema change
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> commitSchemaChange(String changeId) {
+    return client.commitSchemaChange(changeId);
+  }
+
+  /**
+   * Ends the loading of a schema change.
+   *
+   * @param changeId the id of the schema change
+   * @param arguments the optional arguments
+   * @return a change of several collections and graphs
+   */
+  public CompletableFuture<SchemaChange> commitSchemaChange(
+      String changeId, CommitSchemaChangeOptions arguments) {
+    return client.commitSchemaChange(changeId, arguments);
   }
 
   /**

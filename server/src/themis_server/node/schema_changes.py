@@ -1,0 +1,37 @@
+"""Builds the components that run schema changes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from themis_server.api.handlers.indexes import IndexHandlers
+from themis_server.api.handlers.schema_change_request import RequestParser
+from themis_server.api.handlers.schema_changes import SchemaChangeHandlers
+from themis_server.api.handlers.schemas import SchemaHandlers
+from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.index_progress import SearchStatus
+from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.schema_changes.records import ChangeRecords
+from themis_server.schema_changes.resumer import SchemaChangeResumer
+from themis_server.schema_changes.steps import ChangeSteps
+
+if TYPE_CHECKING:
+    from themis_server.node.services import Components
+
+
+def build_schema_changes(
+    components: Components,
+    gateway: Gateway,
+    changes: CatalogChanges,
+    searches: SearchStatus,
+    indexes: IndexHandlers,
+    schemas: SchemaHandlers,
+) -> SchemaChangeHandlers:
+    """Build and connect them."""
+    config, clock = components.config, components.clock
+    records = ChangeRecords(gateway, clock, NamespaceOptions(config.catalog.auto_create_collections))
+    steps = ChangeSteps(gateway, changes, records, searches, clock)
+    gateway.jobs.register(SchemaChangeResumer(components.catalog, steps, records))
+    parser = RequestParser(indexes, schemas, clock, strict_json=config.limits.strict_json)
+    return SchemaChangeHandlers(gateway, changes, records, parser)

@@ -1,0 +1,73 @@
+"""Decides which indexes of a collection a schema change keeps, stages and drops."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata import indexes
+from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
+from themis_server.metadata.foreign_key_changes import new_supporting_index, supporting_index
+
+
+class IndexPlan:
+    """`wanted` are the indexes that the collection has after the publication."""
+
+    def __init__(self, existing: IndexesRecord, model: str, now_ms: int, *, keeps_all: bool) -> None:
+        self._existing = existing.indexes
+        self._next_number = existing.next_number
+        self._model = model
+        self._now_ms = now_ms
+        self.wanted = list(existing.indexes) if keeps_all else []
+
+    def declare(self, index: IndexRecord) -> None:
+        """Keep an identical index that holds, or stage a new one; raises invalid_body or index_limit."""
+        if (namesake := next((one for one in self.wanted if one.name == index.name), None)) is not None:
+            if indexes.is_same(namesake, index):
+                return
+            raise ThemisServerError(ErrorCode.INVALID_BODY, "another index has that name; give each its own")
+        indexes.require_supported(index, self._model)
+        indexes.require_room(self.wanted, is_global=index.is_global)
+        for one in self._existing:
+            if indexes.is_same(one, index) and (one.is_staged or (one.is_built and one.violation is None)):
+                self.wanted.append(one)
+                return
+        self._add(index)
+
+    def keep(self, name: str) -> None:
+        """Keep the index of a name, if there is one, because its successor is refused."""
+        if all([one.name != name for one in self.wanted]):
+            self.wanted += [one for one in self._existing if one.name == name]
+
+    def support(self, fields: tuple[str, ...], name: str) -> int:
+        """Return the number of the index for a foreign key, which is kept or added if need be; raises index_limit."""
+        if (index := supporting_index(self.wanted, fields)) is not None:
+            return index.number
+        new = new_supporting_index(IndexesRecord(0, tuple(self.wanted)), fields, name, self._now_ms)
+        taken = {one.name for one in self.wanted}
+        for one in self._existing:
+            if one.name not in taken and indexes.is_same(one, replace(new, name=one.name)):
+                self.wanted.append(one)
+                return one.number
+        return self._add(new)
+
+    def _add(self, index: IndexRecord) -> int:
+        self.wanted.append(replace(index, number=self._next_number, is_staged=True))
+        self._next_number += 1
+        return self.wanted[-1].number
+
+    @property
+    def dropped(self) -> tuple[int, ...]:
+        """The numbers of the indexes that the publication drops."""
+        return tuple([one.number for one in self._existing if one not in self.wanted])
+
+    @property
+    def search_indexes(self) -> tuple[IndexRecord, ...]:
+        """The vector and full-text indexes that it adds."""
+        return tuple([one for one in self.wanted if one.is_search and one.is_staged])
+
+    @property
+    def staged(self) -> IndexesRecord:
+        """The indexes that the collection has until then."""
+        added = [one for one in self.wanted if one not in self._existing and not one.is_search]
+        return IndexesRecord(self._next_number, (*self._existing, *added))
