@@ -271,7 +271,9 @@ def build_services(components: Components) -> Services:
         metadata=components.metadata,
         paused_blockers=gateway.jobs.paused_blockers,
     )
-    reading = PointReader(gateway, components.shards, config.query.memory_bytes_max)
+    reading = PointReader(
+        gateway, components.shards, config.query.memory_bytes_max, config.query.memory_total_bytes_max
+    )
     asking = SeriesExecutor(reading)
     workers = WorkerPool(
         config.node.data_path,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import tracemalloc
 from collections.abc import AsyncIterator, Iterator
+from dataclasses import replace
 from random import Random
 from typing import Any
 
@@ -18,7 +19,8 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series import cursor, field_names, source
 from themis_server.gateway.series.downsampling import Downsampler
-from themis_server.gateway.series.executor import SeriesRequest
+from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.reader import PointReader
 from themis_server.shard import points
 from themis_server.timeseries import aggregates, reading
 
@@ -157,6 +159,21 @@ async def test_groups_take_turns_at_percentiles_and_what_cannot_fit_is_refused(n
         error = await refused(node.find("cpu", memory_bytes_max=limit, **options), ErrorCode.QUERY_LIMIT)
         assert error.detail.startswith(problem)
         assert "memory limit of 0.125 MiB" in error.detail
+
+
+@pytest.mark.parametrize("options", [{"aggregates": ("p50",), "by": ()}, {"aggregates": ("sum",), "every": "1s"}, {}])
+async def test_what_exceeds_the_default_limit_gets_half_of_the_nodes(node: SeriesNode, options: dict[str, Any]) -> None:
+    await fill(node, hosts=6, days=2, daily=2000)
+    request = SeriesRequest(namespace="app", collection="cpu", tags={}, **options)
+
+    async def run(node_bytes_max, **changes):
+        executor = SeriesExecutor(PointReader(node.gateway, node.shards, 128 * KIB, node_bytes_max))
+        found, _ = await executor.run(BACKGROUND, replace(request, **changes))
+        return [(one.tags, [column.values.tolist() for column in one.points.fields.values()]) for one in found]
+
+    assert await run(8192 * KIB) == await run(0, memory_bytes_max=1 << 30)
+    assert "memory_total_bytes_max" in (await refused(run(300 * KIB), ErrorCode.QUERY_LIMIT)).detail
+    assert "memory_limit" in (await refused(run(8192 * KIB, memory_bytes_max=100 * KIB), ErrorCode.QUERY_LIMIT)).detail
 
 
 async def test_raw_points_are_returned_if_their_response_fits_the_limit(node: SeriesNode) -> None:

@@ -83,17 +83,18 @@ class Downsampler:
         self, context: RequestContext, request: SeriesRequest, every: Step
     ) -> AsyncIterator[list[Series]]:
         """Yield the result of a request, divided by time as far as the memory limit requires."""
-        parts = [request]
+        parts = [replace(request, may_grow=False)]
         while parts:
             part = parts.pop()
             try:
                 found, _ = await self._executor.run(context, part)
             except ThemisServerError as error:
-                if error.code != ErrorCode.QUERY_LIMIT:
+                if error.code != ErrorCode.QUERY_LIMIT or part.may_grow:
                     raise
                 if (middle := _middle(every, await self._executor.stored_times(context, part))) is None:
-                    raise
-                parts += [replace(part, start=middle), replace(part, end=middle)]
+                    parts.append(replace(part, may_grow=True))
+                else:
+                    parts += [replace(part, start=middle), replace(part, end=middle)]
             else:
                 yield found
 

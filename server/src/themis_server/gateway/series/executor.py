@@ -54,6 +54,8 @@ class SeriesRequest:
     zone: str = "UTC"
     memory_bytes_max: int | None = None
     """None: the node's default."""
+    may_grow: bool = True
+    """Whether it may exceed the default memory limit; see `PointReader.run`."""
     may_end_early: bool = False
     """Whether the reader of a cursor may need only its first pages."""
     bounds: tuple[FieldBounds, ...] = ()
@@ -91,7 +93,9 @@ class SeriesExecutor:
         name = QualifiedName(request.namespace, request.collection)
         try:
             read_source = partial(read, request, _window_query(request))
-            return await self._reader.run(context, name, request.tags, read_source, request.memory_bytes_max)
+            return await self._reader.run(
+                context, name, request.tags, read_source, request.memory_bytes_max, may_grow=request.may_grow
+            )
         except InvalidWindow as error:
             raise _invalid(str(error), "") from None
 

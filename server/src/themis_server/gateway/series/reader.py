@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import Final, TypeVar
 
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -24,6 +26,8 @@ from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 T = TypeVar("T")
 
 _MIB: Final = 1 << 20
+_QUERY_SETTING: Final = "query.memory_bytes_max (in AQL, memory_limit)"
+_NODE_SETTING: Final = "query.memory_total_bytes_max, of which one query gets half"
 _SAMPLE_COMPRESSION: Final = 4
 """Raw points count with the least that they take in a response, and remote read compresses its samples."""
 
@@ -31,12 +35,16 @@ _SAMPLE_COMPRESSION: Final = 4
 class PointReader:
     """Reads points. Runs on the event loop."""
 
-    def __init__(self, gateway: Gateway, shards: Shards, memory_bytes_max: int = 256 * _MIB) -> None:
-        """`memory_bytes_max` limits the reads that have no limit of their own."""
+    def __init__(
+        self, gateway: Gateway, shards: Shards, memory_bytes_max: int = 256 * _MIB, node_bytes_max: int = 0
+    ) -> None:
+        """`memory_bytes_max` is the default limit of a query, and `node_bytes_max` that of all queries together."""
         self._gateway = gateway
         self._shards = shards
         self._selector = SeriesSelector(gateway, shards)
         self._memory_bytes_max = memory_bytes_max
+        self._large_bytes_max = node_bytes_max // 2
+        self._large_read = asyncio.Lock()
 
     async def read(
         self,
@@ -62,8 +70,13 @@ class PointReader:
         tags: Tags,
         read: Callable[[PointSource], Awaitable[T]],
         memory_bytes_max: int | None = None,
+        *,
+        may_grow: bool = True,
     ) -> tuple[T, Provenance]:
         """Select series and `read` them. That is repeated if they move, or if their collection is replaced.
+
+        With `may_grow`, a read that exceeds the default memory limit is repeated with half of the node's, one such
+        read at a time: its result, or the window of a percentile, cannot be divided.
 
         Raises:
             ThemisServerError: there is no such collection, a limit is exceeded, or shards cannot be read.
@@ -80,26 +93,37 @@ class PointReader:
                 self._shards, handle.collection, request.consistency, provenance, uuids, documents, is_whole, limit
             )
 
+        async def read_large() -> T:
+            async with self._large_read:
+                with memory_errors(self._large_bytes_max, _NODE_SETTING):
+                    large = replace(source, memory_bytes_max=self._large_bytes_max)
+                    return await repeat_after_moves(lambda: read(large))
+
         handle = await resolver.resolve(request, name, Action.READ)
         source = await self._gateway.scanner.follow_drop(handle, select, lambda selected: not selected.uuids)
         try:
             with memory_errors(limit):
-                return await repeat_after_moves(lambda: read(source)), provenance
+                try:
+                    return await repeat_after_moves(lambda: read(source)), provenance
+                except MemoryExceeded:
+                    if not (may_grow and self._memory_bytes_max <= limit < self._large_bytes_max):
+                        raise
+            return await read_large(), provenance
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND or await resolver.replacement(handle) is None:
                 raise
-            return await self.run(request, name, tags, read, memory_bytes_max)
+            return await self.run(request, name, tags, read, memory_bytes_max, may_grow=may_grow)
 
 
 @contextmanager
-def memory_errors(limit: int) -> Iterator[None]:
+def memory_errors(limit: int, setting: str = _QUERY_SETTING) -> Iterator[None]:
     """Translate `MemoryExceeded`."""
     try:
         yield
     except MemoryExceeded as error:
         detail = (
             f"{error} exceed the query's memory limit of {limit / _MIB:g} MiB: select fewer series or fields or a "
-            "shorter time range, or raise query.memory_bytes_max (in AQL, memory_limit)"
+            f"shorter time range, or raise {setting}"
         )
         raise ThemisServerError(ErrorCode.QUERY_LIMIT, detail, limit=limit) from None
 
