@@ -1,7 +1,7 @@
 """Attribute paths in derived files: how one is named, and how its value is read from stored entities.
 
 A top-level attribute is named by itself. Any other path is named by the JSON array of its steps, and a tuple
-of paths by an array with the array of their names.
+of paths by an array with the array of their names. The empty path stands for the entity's name.
 """
 
 from __future__ import annotations
@@ -13,11 +13,15 @@ import msgspec
 
 from themis_server.storage import exact_json
 from themis_server.storage.attributes import text_reader
+from themis_server.storage.values import name_of
 
 PathStep = str | int | None
 """An attribute name, a position in an array, or None for `[*]`."""
 AttributePath = tuple[PathStep, ...]
 """Begins with an attribute name."""
+
+ENTITY_NAME: Final = "[]"
+"""Its value is null for an entity whose `_key` is its uuid."""
 
 _NULL: Final = b"null"
 _steps: Final = msgspec.json.Decoder(AttributePath).decode
@@ -66,6 +70,8 @@ class PathReader:
     """Reads the values that AQL gives some paths. It decodes only the objects and arrays on the way."""
 
     def __init__(self, names: Sequence[str]) -> None:
+        self._entity_names = [at for at, name in enumerate(names) if name == ENTITY_NAME]
+        names = [name for name in names if name != ENTITY_NAME]
         groups = [msgspec.json.decode(name)[0] if name.startswith("[[") else [name] for name in names]
         paths = [_parse(name) for group in groups for name in group]
         self._sizes = list(map(len, groups)) if len(paths) > len(names) else None
@@ -75,8 +81,19 @@ class PathReader:
 
     def columns(self, stored: Iterable[bytes]) -> Sequence[Sequence[bytes]]:
         """Return for each path its raw JSON in each entity; `null` where it is missing."""
+        if not self._entity_names:
+            return self._path_columns(stored)
+        stored = list(stored)
+        found = self._path_columns(stored) if self._paths else []
+        for at in self._entity_names:
+            found.insert(at, [msgspec.json.encode(name_of(one) or None) for one in stored])
+        return found
+
+    def _path_columns(self, stored: Iterable[bytes]) -> list[Sequence[bytes]]:
         texts = self._texts(stored)
-        found = [[_text_at(text, rest) for text in texts[at]] if rest else texts[at] for at, rest in self._paths]
+        found: list[Sequence[bytes]] = [
+            [_text_at(text, rest) for text in texts[at]] if rest else texts[at] for at, rest in self._paths
+        ]
         if self._sizes is None:
             return found
         groups = [[found.pop(0) for _ in range(size)] for size in self._sizes]

@@ -315,6 +315,13 @@ def term_matches(*parts: TextQuery | TextWeight) -> Iterator[TermMatch]:
             yield from term_matches(*([part.query] if isinstance(part, MatchBonus) else part.of))
 
 
+class TieBreaker(NamedTuple):
+    """A sort key after a search's score."""
+
+    path: str
+    descending: bool
+
+
 class SearchFilter(NamedTuple):
     """What else the entities of a search must satisfy. Those that do not may be omitted."""
 
@@ -322,8 +329,8 @@ class SearchFilter(NamedTuple):
     """Pairs of the name of an attribute path and a test of its value."""
     uuids: Sequence[bytes] | None = None
     """If set, the only ones that can pass. Fetching them is an alternative, so no index is built for such a search."""
-    splits_ties: bool = False
-    """Whether the first of entities with equal scores win, so that a ranking may deliver those in several batches."""
+    tie_breakers: Sequence[TieBreaker] | None = None
+    """If set, these and then the scan order decide among equal scores, so that a batch may end within a tie."""
     limit: int = 0
     """How many of the best entities the caller expects to need."""
 
@@ -331,6 +338,11 @@ class SearchFilter(NamedTuple):
     def names(self) -> tuple[str, ...]:
         """The distinct paths of the predicates."""
         return tuple(dict.fromkeys([name for name, _ in self.predicates]))
+
+    @property
+    def tie_paths(self) -> tuple[str, ...]:
+        """The path of each tie-breaker."""
+        return tuple([breaker.path for breaker in self.tie_breakers or ()])
 
 
 class VectorQuery(NamedTuple):
@@ -498,7 +510,7 @@ class Store(Protocol):
     ) -> Iterator[ColumnBatch] | None:
         """Return some attributes of exactly the entities that match, in any order, without reading them.
 
-        `scanned` is the number of matches in a batch. Returns None if that needs a file that does not exist.
+        A last column says how many matches each row stands for. Returns None if that needs a file that does not exist.
         """
         ...
 

@@ -265,21 +265,45 @@ class MergedColumns:
 
         return select
 
-    def batches_at(self, wanted: Keys) -> Iterator[ColumnBatch]:
-        """Yield the attributes of existing entities, given their sorted storage keys."""
-        reader = PathReader(self._names)
-        for start in range(0, len(wanted), _BATCH_ROWS):
-            some = wanted[start : start + _BATCH_ROWS]
-            rows = self._rows_of(some)
-            known, changed = np.flatnonzero(rows >= 0), np.flatnonzero(rows < 0)
-            found = [np.empty(len(rows), np.object_) for _ in self._names]
-            for name, column in zip(self._names, found, strict=True):
-                column[known] = self._values(name)[self._columns.codes(name)[rows[known]]]
-            for at, stored in zip(changed.tolist(), values_at(self._view, key_list(some[changed])), strict=True):
-                assert stored is not None, "an index and a column file are read in one view"
-                for column, value in zip(found, reader.row(stored), strict=True):
-                    column[at] = value
-            yield ColumnBatch(len(rows), [column.tolist() for column in found])
+    def values_at(self, wanted: Keys) -> list[list[Any]]:
+        """Return a column for each attribute of existing entities, given their sorted storage keys."""
+        rows = self._rows_of(wanted)
+        known, changed = np.flatnonzero(rows >= 0), np.flatnonzero(rows < 0)
+        found = [np.empty(len(rows), np.object_) for _ in self._names]
+        for name, column in zip(self._names, found, strict=True):
+            column[known] = self._values(name)[self._columns.codes(name)[rows[known]]]
+        for at, row in zip(changed.tolist(), self._read_changed(wanted[changed]), strict=True):
+            for column, value in zip(found, row, strict=True):
+                column[at] = value
+        return [column.tolist() for column in found]
+
+    def counted(self, wanted: Keys | None) -> Iterator[ColumnBatch]:
+        """Yield the distinct rows of some existing entities, or of all, with their counts as a last column."""
+        rows: npt.NDArray[np.integer[Any]]
+        if wanted is None:
+            delta = self.delta(self._decode)
+            rows, changed = np.delete(np.arange(self._columns.rows), delta.replaced), list(delta.rows)
+        else:
+            found = self._rows_of(wanted)
+            rows, changed = found[found >= 0], self._read_changed(wanted[found < 0])
+        codes = [self._columns.codes(name) for name in self._names]
+        values = [self._values(name) for name in self._names]
+        for start in range(0, len(rows), _BATCH_ROWS):
+            some = rows[start : start + _BATCH_ROWS]
+            distinct, counts = _counted_rows(some, codes, list(map(len, values)))
+            columns = [of[column[distinct]].tolist() for of, column in zip(values, codes, strict=True)]
+            yield ColumnBatch(len(some), [*columns, counts.tolist()])
+        if changed:
+            yield ColumnBatch(len(changed), [*zip(*changed, strict=True), [1] * len(changed)])
+
+    def _read_changed(self, wanted: Keys) -> list[tuple[Any, ...]]:
+        stored = list(filter(None, values_at(self._view, key_list(wanted))))
+        assert len(stored) == len(wanted), "an index and a column file are read in one view"
+        return self._decode(stored)
+
+    def _decode(self, stored: Iterable[bytes]) -> list[tuple[Any, ...]]:
+        read = PathReader(self._names).row
+        return [tuple(read(one)) for one in stored]
 
     def _rows_of(self, wanted: Keys) -> IntArray:
         """Return the row of each of some sorted storage keys; -1 if its entity was written since the file."""
@@ -405,6 +429,16 @@ def _distinct_rows(rows: IntArray, codes: Sequence[IntArray], sizes: Sequence[in
     np.minimum.at(firsts, combined, np.arange(len(rows)))
     present = np.sort(firsts[counts > 0])
     return rows[present], counts[combined[present]]
+
+
+def _counted_rows(rows: IntArray, codes: Sequence[IntArray], sizes: Sequence[int]) -> tuple[IntArray, IntArray]:
+    """Like `_distinct_rows`, for any number of combinations, and in any order."""
+    if math.prod(sizes) <= _COMBINATIONS_MAX:
+        return _distinct_rows(rows, codes, sizes)
+    groups = np.zeros_like(rows)
+    for column, size in zip(codes, sizes, strict=True):
+        _, firsts, groups = np.unique(groups * size + column[rows], return_index=True, return_inverse=True)
+    return rows[firsts], np.bincount(groups)
 
 
 def _batch_bounds(start: int, end: int) -> Iterator[tuple[int, int]]:

@@ -44,8 +44,9 @@ _MATCHED_FRACTION_MAX: Final = 0.1
 """If a larger fraction of the collection matches, a full scan is faster."""
 _FIRST_BATCH: Final = 10
 """The size of the first batch of best matches; later batches double."""
-_UNRANKED_BATCH: Final = 32
-"""The same for matches that are unranked or tied."""
+_WHOLE_PAGE_MAX: Final = 32
+"""A larger page of the ranking is split at its last tie."""
+_TIED_BATCH: Final = 16
 _SCORE_TOLERANCE: Final = 1e-9
 """The rounding error that summation order can cause, relative to the highest score."""
 _DENSE_FRACTION: Final = 1 / 16
@@ -146,16 +147,22 @@ class MergedTextIndex:
             return self._ranked(found, formula, weights, mask)
         if len(found) > _MATCHED_FRACTION_MAX * self._firsts[-1] and not mask.has_predicates:
             return None
-        batches = (self._entities(mask, keys) for keys in _growing(self._keys(found)))
+        batches = (entities_at(self._view, key_list(keys)) for keys in mask.selected(self._keys(found)))
         return paged(chain.from_iterable(batches))
 
     def columns(self, wanted: TextQuery, names: Sequence[str], find: FindColumns) -> Iterator[ColumnBatch] | None:
         """Implement `query.store.Store.fulltext_columns`."""
         found = self._search(wanted)
-        if not names or not len(found):
-            return iter([ColumnBatch(len(found), [[] for _ in names])])
-        columns = find(tuple(names))
-        return None if columns is None else columns.batches_at(self._keys(found))
+        if not len(found):
+            return iter(())
+        if not names:
+            return iter([ColumnBatch(len(found), [[len(found)]])])
+        if (columns := find(tuple(names))) is None:
+            return None
+        return columns.counted(None if len(found) == self._live_count() else self._keys(found))
+
+    def _live_count(self) -> int:
+        return sum([len(segment) if live is None else int(np.count_nonzero(live)) for segment, live in self.parts])
 
     def _search(self, wanted: TextQuery) -> IntArray:
         if self._cached > _CACHED_POSTINGS_MAX:
@@ -174,7 +181,11 @@ class MergedTextIndex:
             rows, counts = count_distinct(np.concatenate(lists), has_runs=True)
             return rows[counts >= least]
         parts = sorted(wanted.of if isinstance(wanted, AllOf) else [wanted], key=lambda part: isinstance(part, NoneOf))
-        found = self._live_rows(self.parts) if isinstance(parts[0], NoneOf) else self._matching(parts.pop(0))
+        if isinstance(parts[0], NoneOf):
+            self._spend(self._firsts[-1])
+            found = self._live_rows(self.parts)
+        else:
+            found = self._matching(parts.pop(0))
         for part in parts:
             if not len(found):
                 break
@@ -242,15 +253,19 @@ class MergedTextIndex:
         ranking = Ranking(_FIRST_BATCH)
         ranking.add(scores, _SCORE_TOLERANCE * float(np.abs(scores).max()))
         for positions in pages(ranking):
-            if not mask.splits_ties or len(positions) <= _UNRANKED_BATCH:
+            # A page extends to the end of a tie, which may hold a large part of the collection.
+            tied = None
+            if len(positions) > _WHOLE_PAGE_MAX:
+                is_tied = scores[positions] == scores[positions].min()
+                if np.count_nonzero(is_tied) > _TIED_BATCH:
+                    tied = mask.rank_ties(self._keys(found[positions[is_tied]]))
+            if tied is None:
                 yield self._entities(mask, self._keys(found[positions]))
                 continue
-            # A page extends to the end of a tie, which may hold a large part of the collection.
-            is_tied = scores[positions] == scores[positions].min()
             yield self._entities(mask, self._keys(found[positions[~is_tied]]))
-            for keys in map(mask.select, _growing(self._keys(found[positions[is_tied]]))):
-                for start in range(0, len(keys), _UNRANKED_BATCH):
-                    yield entities_at(self._view, key_list(keys[start : start + _UNRANKED_BATCH]))
+            for keys in tied:
+                for start in range(0, len(keys), _TIED_BATCH):
+                    yield entities_at(self._view, sorted(key_list(keys[start : start + _TIED_BATCH])))
 
     def _keys(self, rows: Rows) -> Keys:
         return sorted_keys(self._segments, rows)
@@ -269,13 +284,6 @@ def _pairs(rows: IntArray, counts: IntArray) -> IntArray:
     pairs = np.empty((len(rows), 2), np.uint32)
     pairs[:, 0], pairs[:, 1] = rows, counts
     return pairs
-
-
-def _growing(keys: Keys) -> Iterator[Keys]:
-    start, size = 0, _UNRANKED_BATCH
-    while start < len(keys):
-        yield keys[start : start + size]
-        start, size = start + size, 2 * size
 
 
 class FieldStatistics:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, Final, TypeVar
 
 import numpy as np
 
 from themis_server.indexes.columnar.column_file import UUID_BYTES
-from themis_server.indexes.segments import Keys, Part, Segment, key_array
+from themis_server.indexes.segments import Keys, Part, Segment, key_array, key_list
+from themis_server.query.execution.tie_breakers import tie_order
 from themis_server.query.store import SearchFilter
 from themis_server.worker.columns import MergedColumns
 
@@ -16,8 +17,7 @@ T = TypeVar("T")
 
 _UNTESTED_MAX: Final = 64
 """A search that ends within so many documents needs no column file."""
-_UNTESTED_SHARE_MAX: Final = 16
-"""The same for a search that many nodes share."""
+_FIRST_BATCH: Final = 32
 
 FindColumns = Callable[[tuple[str, ...]], MergedColumns | None]
 """Returns the columns of some attribute paths; None if there is no file."""
@@ -30,11 +30,9 @@ class SearchMask:
         self, where: SearchFilter, find_columns: FindColumns = lambda _: None, *, is_shared: bool = False
     ) -> None:
         self._where = where
-        self.splits_ties = where.splits_ties
         self._find_columns = find_columns
-        self._untested_left = _UNTESTED_SHARE_MAX if is_shared else _UNTESTED_MAX
-        if 2 * where.limit > _UNTESTED_MAX:  # it will hardly end within those
-            self._untested_left = 0
+        # Every node of a shared search would read that many, and a long page will hardly end within them.
+        self._untested_left = 0 if is_shared or 2 * where.limit > _UNTESTED_MAX else _UNTESTED_MAX
         self._test: Callable[[Keys], Keys] | None = None
 
     @property
@@ -68,6 +66,23 @@ class SearchMask:
             columns = self._find_columns(self._where.names)
             self._test = (lambda given: given) if columns is None else columns.key_filter(self._where.predicates)
         return self._test(keys)
+
+    def selected(self, keys: Keys) -> Iterator[Keys]:
+        """Like `select`, in batches that grow, since the caller may stop early."""
+        start, size = 0, _FIRST_BATCH
+        while start < len(keys):
+            yield self.select(keys[start : start + size])
+            start, size = start + size, 2 * size
+
+    def rank_ties(self, keys: Keys) -> Iterable[Keys] | None:
+        """Select among the sorted keys of entities with one score, the winners first; None if that takes reading."""
+        breakers = self._where.tie_breakers
+        if not breakers:
+            return None if breakers is None else self.selected(keys)
+        if (columns := self._find_columns(self._where.tie_paths)) is None:
+            return None
+        keys = self.select(keys)
+        return [keys[tie_order(breakers, columns.values_at(keys), [key[-UUID_BYTES:] for key in key_list(keys)])]]
 
 
 def _shard_prefixes(segment: Segment[Any]) -> Iterator[bytes]:

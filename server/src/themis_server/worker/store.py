@@ -373,7 +373,8 @@ class NodeStore:
         where: SearchFilter,
     ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
         """Read the entities that may match a text query; None if a scan is cheaper."""
-        found = self._text_index(collection, fields_of(query, *weights), where.names, may_build=where.uuids is None)
+        columns = where.names + where.tie_paths
+        found = self._text_index(collection, fields_of(query, *weights), columns, may_build=where.uuids is None)
         if found is None:
             return None
         return found[0].pages(query, formula, weights, SearchMask(where, found[1], is_shared=not self.has_all_data))

@@ -9,6 +9,7 @@ from itertools import count
 from random import Random
 from threading import Event
 from typing import Any, Final
+from uuid import NAMESPACE_URL, uuid5
 
 from themis import ThemisClient
 
@@ -43,6 +44,7 @@ def _article(random: Random, number: int) -> Document:
         "comments": [{"text": _text(random, 2)} for _ in range(random.randrange(3))],
         "meta": {"owner": random.randrange(100), "summary": _text(random, 4)},
         "embedding": embedding,
+        "kind": "plain" if number % 400 else "plain plain",
         "side": "east" if embedding[0] > 1 else "west",
     }
 
@@ -83,6 +85,8 @@ class Data:
         self._db.create_index("articles", ["title", "body"], type="fulltext", analyzer="text_en", wait=True)
         self._db.create_index("articles", ["embedding"], type="vector", dimensions=8, wait=True)
         self.put("notes", {f"n{n}": {"body": _text(self._random, 12)} for n in range(1100)})
+        keys = [str(uuid5(NAMESPACE_URL, str(n))) if n % 2 else f"{n:03x}-label" for n in range(1100)]
+        self.put("labels", {key: {"kind": "plain", "rank": n % 5 or None} for n, key in enumerate(keys)})
         self.put("users", {"ann": {}, "staff": {}})
         grants = [("users/ann", "users/staff")]
         grants += [("users/staff" if n % 9 else "users/ann", f"articles/a{7 * n}") for n in range(1, 280)]

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Final
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Final
 
 import numpy as np
 
@@ -146,6 +146,33 @@ def text_tasks(data: Data) -> Iterator[Task]:
     yield query("empty input", f"FOR a IN articles SEARCH {_has('body', '@text')} {_BEST}", ordered([]), 0, text="")
 
 
+def tie_tasks(data: Data) -> Iterator[Task]:
+    """Further sort keys, when nearly all scores are equal."""
+    articles, labels = data.documents["articles"], data.documents["labels"]
+
+    def page(collection: str, rest: str, keys: Sequence[str], **params: Any) -> Task:
+        text = f"FOR a IN {collection} SEARCH {_has('kind', repr('plain'))} {rest} RETURN a._key"
+        return query(f"ties of {collection}: {rest}", text, ordered(keys), TOP_TEN_READS, **params)
+
+    def best(order: Callable[[Document], Any], keys: Iterable[str] = articles) -> list[str]:
+        return sorted(keys, key=lambda key: (-len(articles[key]["kind"]), order(articles[key]), key))
+
+    score = "SORT BM25(a) DESC"
+    yield page("articles", f"{score}, a._key LIMIT 10", best(lambda _: 0)[:10])
+    yield page("articles", f"{score}, a.n DESC LIMIT 10, 10", best(lambda a: -a["n"])[10:20])
+    by_owner = best(lambda a: (-a["year"], a["meta"]["owner"]))
+    yield page("articles", f"{score}, a.@by DESC, a.meta.owner, a._id LIMIT 10", by_owner[:10], by="year")
+    recent = best(lambda a: a["brand"], [key for key, one in articles.items() if one["year"] == 2029])
+    yield page("articles", f"FILTER a.year == 2029 LET brand = a.brand {score}, brand, a._key LIMIT 10", recent[:10])
+    yield page("labels", f"{score}, a._key DESC LIMIT 10", sorted(labels, reverse=True)[:10])
+    by_rank = sorted(labels, key=lambda key: (labels[key]["rank"] or 0, key))
+    yield page("labels", f"{score}, a.rank, a._key LIMIT 10", by_rank[:10])
+    # No node can know how many of its hits this filter drops.
+    odd = [key for key in best(lambda a: -a["n"]) if int(key[1:]) % 37 == 1]
+    dropping = f"FILTER TO_NUMBER(SUBSTRING(a._key, 1)) % 37 == 1 {score}, a.n DESC LIMIT 10"
+    yield page("articles", dropping, odd[:10])._replace(reads_max=None)
+
+
 def counting_tasks(data: Data) -> Iterator[Task]:
     """Totals and facets, by themselves and in subqueries."""
     articles = data.documents["articles"]
@@ -168,18 +195,32 @@ def counting_tasks(data: Data) -> Iterator[Task]:
         yield query(f"{name}, in a subquery", f"LET rows = ({_MATCHES} {rest}) FOR row IN rows RETURN row", expected, 0)
 
 
-def search_box_task(data: Data) -> Task:
-    """A typo, a prefix, an excluded word, a filter and facets in one call."""
-    hits = [one for one in data.documents["articles"].values() if _is_typed_match(one) and one["year"] >= 2020]
-    facets = {"brand": Counter(one["brand"] for one in hits), "tags": Counter(tag for a in hits for tag in a["tags"])}
+def search_box_tasks(data: Data) -> Iterator[Task]:
+    """A typo, a prefix, an excluded word, a filter and facets in one call; and an empty search box."""
 
-    def run(db):
-        options = {"fields": {"body": 1}, "filter": {"year": {"$gte": 2020}}, "facets": list(facets)}
-        found = db.search("articles", "gutiar -rock wol", **options)
-        counts = {name: {one["value"]: one["count"] for one in values} for name, values in found.facets.items()}
-        return [found.total, counts, [_is_typed_match(hit.document) for hit in found.hits]]
+    def search(text: str, year: int, matches: Callable[[Document], bool]) -> Task:
+        hits = [one for one in data.documents["articles"].values() if matches(one) and one["year"] >= year]
+        facets = {"brand": Counter(a["brand"] for a in hits), "tags": Counter(tag for a in hits for tag in a["tags"])}
+        where = {"year": {"$gte": year}} if year else None
 
-    return Task("search box", run, ordered([len(hits), {name: dict(one) for name, one in facets.items()}, [True] * 10]))
+        def run(db):
+            found = db.search("articles", text, fields={"body": 1}, filter=where, facets=list(facets))
+            counts = {name: {one["value"]: one["count"] for one in values} for name, values in found.facets.items()}
+            rows = _Rows([found.total, counts, [hit.document["n"] in numbers for hit in found.hits]])
+            rows.stats = found.stats
+            return rows
+
+        numbers = {one["n"] for one in hits}
+        expected = ordered([len(hits), {name: dict(one) for name, one in facets.items()}, [True] * 10])
+        return Task(f"search box: {text!r} since {year}", run, expected, TOP_TEN_READS)
+
+    yield search("gutiar -rock wol", 2020, _is_typed_match)
+    yield search("", 2029, lambda _: True)
+    yield search(" ", 0, lambda _: True)
+
+
+class _Rows(list):
+    """Rows that can have `stats`."""
 
 
 def vector_tasks(data: Data) -> Iterator[Task]:
@@ -239,4 +280,5 @@ def combined_task(data: Data) -> Task:
 
 def search_tasks(data: Data) -> list[Task]:
     """All of the above."""
-    return [*text_tasks(data), *counting_tasks(data), search_box_task(data), *vector_tasks(data), combined_task(data)]
+    kinds = text_tasks, tie_tasks, counting_tasks, search_box_tasks, vector_tasks
+    return [*[task for tasks in kinds for task in tasks(data)], combined_task(data)]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any, Final
 
 from themis_server.coordinator.search.request import FIELDS_MAX, Search, TextField
@@ -15,9 +16,16 @@ _ANALYZER: Final = "text_en"
 
 
 def with_defaults(search: Search, collection: Collection) -> Search:
-    """Return a search with fields and an analyzer, if it has a text. Raises invalid_body if they are unclear."""
-    if not search.has_text:
-        return search
+    """Return a search with fields and an analyzer. Raises invalid_body if it has a text and they are unclear."""
+    if search.has_text:
+        return _with_fields(search, collection)
+    if search.vector is None and (search.facets or search.selection.where):
+        with suppress(ThemisServerError):  # without fields, a blank search scans instead of using a text index
+            return _with_fields(search, collection)
+    return search._replace(fields=())
+
+
+def _with_fields(search: Search, collection: Collection) -> Search:
     indexes = [index for index in collection.search_indexes if index.type == FULLTEXT]
     paths = {field.path for field in search.fields}
     indexes = [index for index in indexes if any((name,) in paths for name in index.fields)] or indexes

@@ -55,7 +55,9 @@ class _Compiler:
         search = self._search
         if search.vector is None:
             matches = self._matches()
-            ranked, score = (self._by_text(), "BM25(d)") if search.has_text else (matches, "0")
+            # A blank search without a filter takes the first documents of a scan.
+            is_ranked = search.has_text or bool(search.fields and self._filters)
+            ranked, score = (self._by_text(), "BM25(d)") if is_ranked else (self._scan(), "0")
             self._let("total", f"{matches}\n  COLLECT WITH COUNT INTO n\n  RETURN n")
             total = "FIRST(total)"
         else:
@@ -70,15 +72,18 @@ class _Compiler:
         facets = f", facets: ZIP({self._bind('facets', list(search.facets))}, [{counts}])" if counts else ""
         return "\n".join([*self._lines, f"RETURN {{hits, total: {total}{facets}}}"])
 
+    def _scan(self) -> str:
+        return f"FOR d IN @@collection{self._filters}"
+
     def _matches(self) -> str:
         """Return the loop over the documents `d` that match the text and the filter."""
-        if not self._search.has_text:
-            return f"FOR d IN @@collection{self._filters}"
+        if not self._search.fields:
+            return self._scan()
         paths = ", ".join(self.fields())
         return f"FOR d IN @@collection\n  SEARCH MATCH_TEXT([{paths}], {self._text()}){self._filters}"
 
     def _by_text(self) -> str:
-        """Return those documents best first. Ties stay in scan order: a second sort key would read them all."""
+        """Return those documents best first. Ties stay in scan order, which needs no column file."""
         return f"{self._matches()}\n  SORT BM25(d) DESC"
 
     def _candidates(self, vector: VectorRanking) -> str:
@@ -87,7 +92,7 @@ class _Compiler:
         limit = f"LIMIT {self._bind('candidates', vector.candidates)}"
         stored, target = self._path("vector_field", vector.path), self._bind("vector", vector.target)
         nearest = (
-            f"FOR d IN @@collection{self._filters}\n"
+            f"{self._scan()}\n"
             f"  LET near = {function}({stored}, {target})\n"
             f"  FILTER IS_NUMBER(near)\n  SORT near {direction}\n  {limit}"
         )
@@ -132,6 +137,8 @@ class _Compiler:
         """Return the arguments that `MATCH_TEXT` and `HIGHLIGHT` share."""
         search = self._search
         options = {**search.options, "weights": [field.weight for field in search.fields]}
+        if not search.has_text:
+            options["matchEmpty"] = True
         return f"{self._bind('query', search.query)}, {self._bind('options', options)}"
 
     def _path(self, name: str, path: AttributePath) -> str:

@@ -266,6 +266,11 @@ class BlockWriter:
                 return isinstance(step, Limit) or bool(self.demands or self.sort_buffer or self._incremental_sort)
         return self.repeats or not self._is_output
 
+    @property
+    def is_profiled(self) -> bool:
+        """Whether the code counts the rows of each step."""
+        return self._profiler is not None
+
     def row_batches(self) -> str:
         """Return the expression for the `RowBatches` of an operator at the current step."""
         wanted = min([limit for _, limit in self.demands.values()], default=0)
@@ -415,6 +420,8 @@ class BlockWriter:
             source = f"({write.attempted(search, 'None', step.index_range)} or {source})"
         elif step.index_range is not None:
             source = f"({emit_index_scan(self, step, step.index_range, collection, read)} or {source})"
+        if is_search and self.row_weight:
+            source = f"with_weights({source})"
         if not self._at:
             constants = [one for one in following_conditions(self.steps, 0) if is_constant(one) and not may_fail(one)]
             self.applied_filters += constants

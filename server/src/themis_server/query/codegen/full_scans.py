@@ -26,7 +26,7 @@ def emit_scan_options(block: BlockWriter, step: Scan, entity: DocumentBinding) -
         or block.may_end_early()
     ):
         return ""
-    if not _accepts_weights(following):
+    if not accepts_weights(following):
         return ", reads_all=True"
     block.row_weight = block.write.name("n")
     return ", reads_all=True, weighted=True"
@@ -36,7 +36,7 @@ def _needs_all_rows(step: Step) -> bool:
     return isinstance(step, Collect | Sort) or (isinstance(step, Result) and step.distinct)
 
 
-def _accepts_weights(steps: Sequence[Step]) -> bool:
+def accepts_weights(steps: Sequence[Step]) -> bool:
     """Whether the steps lead to a COLLECT that can take equal rows as one, with their number."""
     for step in steps:
         match step:

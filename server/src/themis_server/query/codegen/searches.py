@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from themis_server.indexes.paths import is_plain, path_label
+from themis_server.indexes.paths import ENTITY_NAME, is_plain, path_label
 from themis_server.query.codegen.bindings import LocalBinding
+from themis_server.query.codegen.full_scans import accepts_weights
 from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.execution.fulltext_search import MATCHED
 from themis_server.query.optimizer.fulltext_search import decided_filters
-from themis_server.query.optimizer.search_predicates import path_predicates
+from themis_server.query.optimizer.search_predicates import Keys, path_predicates, tie_breakers
 from themis_server.query.optimizer.searches import SearchSite
 from themis_server.query.planner.steps import Collect, Filter, KnnSearch, Parameter, Scan, Variable
 from themis_server.query.scatter.pushdown import predicate_pushdown
@@ -37,8 +39,7 @@ def emit_search(blocks: BlockWriter, step: Scan, keys: str) -> str:
         call = f"fulltext_scan({start}, {write.value(search.query)}, {_columns(blocks, site)})"
     else:
         best = f"{_demand(blocks, step, search.limit)}, {write.value(search.formula)}, {write.value(search.weights)}"
-        splits_ties = site.sort is not None and len(site.sort.keys) == 1
-        call = f"ranked_fulltext_scan({start}, {write.value(search.query)}, {best}, splits_ties={splits_ties})"
+        call = f"ranked_fulltext_scan({start}, {write.value(search.query)}, {best}, {_tie_breakers(blocks, site)})"
     return write.attempted(call, "None", search)
 
 
@@ -58,14 +59,26 @@ def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
     write.bindings[value.id] = LocalBinding(parameter)
     for paths, condition in path_predicates(site, value, path_label(scan.knn.attribute) if scan.knn else ""):
         blocks.read(condition, in_loop=False)
-        keys = [", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in one]) for one in paths]
-        name = write.once(f"search_column([{'], ['.join(keys)}])")
+        name = _column_name(blocks, paths)
         test = write.outline(partial(write.truth, condition), parameter)
         if write.scatters and (sent := predicate_pushdown(condition, value)) is not None:
             values = ", ".join(map(write.value, sent.values))
             test = f"{write.constant(PortablePredicate)}({test}, {write.constant(sent.text)}, [{values}])"
         found += f"({name}, {test}), "
     return found
+
+
+def _tie_breakers(blocks: BlockWriter, site: SearchSite) -> str:
+    if (found := tie_breakers(site)) is None:
+        return "None"
+    names = [(_column_name(blocks, [keys]) if keys else repr(ENTITY_NAME), descends) for keys, descends in found]
+    return f"({''.join([f'({name}, {descends}), ' for name, descends in names])})"
+
+
+def _column_name(blocks: BlockWriter, paths: Sequence[Keys]) -> str:
+    write = blocks.write
+    keys = [", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in one]) for one in paths]
+    return write.once(f"search_column([{'], ['.join(keys)}])")
 
 
 def _columns(blocks: BlockWriter, site: SearchSite) -> tuple[str | None, ...] | None:
@@ -87,4 +100,6 @@ def _columns(blocks: BlockWriter, site: SearchSite) -> tuple[str | None, ...] | 
         if unread := names - needed:  # otherwise the filter runs on the columns
             marker = entity.attribute(min(unread))
             blocks.matched[id(condition)] = f"{marker} is not {blocks.write.constant(MATCHED)} and "
+    if not blocks.is_profiled and accepts_weights(others):
+        blocks.row_weight = blocks.write.name("n")
     return tuple([name if name in needed else None for name in entity.positions])

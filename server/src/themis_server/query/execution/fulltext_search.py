@@ -18,7 +18,7 @@ from themis_server.query.execution.text_clauses import (
     boosted,
 )
 from themis_server.query.run import Run
-from themis_server.query.store import AllOf, AnyOf, ColumnBatch, NoneOf, SearchFilter, TextQuery
+from themis_server.query.store import AllOf, AnyOf, ColumnBatch, NoneOf, SearchFilter, TextQuery, TieBreaker
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.relevance import FACTOR_MAX, RelevanceFormula
 
@@ -26,9 +26,19 @@ MATCHED: Final = object()
 """Stands for a text that was not read, in a row that is known to match."""
 
 
+class _CountedRows:
+    """Distinct rows from column files. Iteration repeats each as often as it occurs."""
+
+    def __init__(self, batches: Iterable[ColumnBatch], columns: Sequence[str | None]) -> None:
+        self.weighted = chain.from_iterable(_weighted_rows(batch, columns) for batch in batches)
+
+    def __iter__(self) -> Iterator[Any]:
+        return chain.from_iterable(repeat(row[:-1], row[-1]) for row in self.weighted)
+
+
 def fulltext_scan(
     loop: SearchLoop, where: SearchFilter | None, query: list[Any], columns: Sequence[str | None] | None = None
-) -> Iterator[Any] | None:
+) -> Iterable[Any] | None:
     """Return the matching documents, possibly with false positives; None if there is no search.
 
     With `columns`, a row may instead consist of just these attributes, and `MATCHED` for each None among them.
@@ -42,14 +52,20 @@ def fulltext_scan(
     if columns is not None and decoder.is_exact:
         batches = store.fulltext_columns(loop.collection, condition, [name for name in columns if name is not None])
         if batches is not None:
-            return chain.from_iterable(_rows(batch, columns) for batch in batches)
+            return _CountedRows(batches, columns)
     pages = store.fulltext_search(loop.collection, condition, None, (), where)
     return None if pages is None else loop.rows(pages)
 
 
-def _rows(batch: ColumnBatch, columns: Sequence[str | None]) -> Iterable[Any]:
-    read = iter(batch.columns)
-    return zip(*[repeat(MATCHED, batch.scanned) if name is None else next(read) for name in columns], strict=True)
+def with_weights(rows: Iterable[Any]) -> Iterator[Any]:
+    """End each row of a `fulltext_scan`, or of its alternative, with the number of equal rows that it stands for."""
+    return rows.weighted if isinstance(rows, _CountedRows) else ((*row, 1) for row in rows)
+
+
+def _weighted_rows(batch: ColumnBatch, columns: Sequence[str | None]) -> Iterable[Any]:
+    read, weights = iter(batch.columns), batch.columns[-1]
+    values = [repeat(MATCHED, len(weights)) if name is None else next(read) for name in columns]
+    return zip(*values, weights, strict=True)
 
 
 def ranked_fulltext_scan(
@@ -59,13 +75,12 @@ def ranked_fulltext_scan(
     demand: Demand,
     formula: list[Any],
     weights: Sequence[Any],
-    *,
-    splits_ties: bool,
+    tie_breakers: Sequence[tuple[str, bool]] | None,
 ) -> Iterator[Any] | None:
     """Return the matching documents best first, until a demand is met; None if there is no search.
 
     `formula` has the name of a scoring formula and its two parameters, and each weight a clause and a boost.
-    `splits_ties`: whether the score is the only sort key.
+    `tie_breakers` are the sort's further keys; None unless all are paths.
     """
     if where is None or (condition := _QueryDecoder(loop.run).decode(query)) is None:
         return None
@@ -77,7 +92,8 @@ def ranked_fulltext_scan(
     factors = [scoring.k, *[abs(weight.boost) for weight in term_weights]]
     if not 0 <= scoring.b <= 1 or not all(0 <= factor <= FACTOR_MAX for factor in factors):
         return None  # a score could be non-finite, and the ranking would omit it
-    where = where._replace(splits_ties=splits_ties, limit=demand.rows)
+    breakers = None if tie_breakers is None else [TieBreaker(*one) for one in tie_breakers]
+    where = where._replace(tie_breakers=breakers, limit=demand.rows)
     pages = loop.run.store.fulltext_search(loop.collection, condition, scoring, term_weights, where)
     return None if pages is None else loop.rows(pages, demand)
 

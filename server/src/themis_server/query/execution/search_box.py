@@ -56,6 +56,7 @@ class SearchOptions(msgspec.Struct, frozen=True, forbid_unknown_fields=True, ren
     prefix: bool = True
     synonyms: list[list[str]] = []
     stop_words: list[str] = []
+    match_empty: bool = False
     fragment_size: Annotated[float, msgspec.Meta(ge=0, multiple_of=1)] = 200
     fragments: Annotated[float, msgspec.Meta(ge=1, multiple_of=1)] = 3
 
@@ -131,8 +132,13 @@ class SearchBox:
         if len(boosts) != len(attributes):
             _refuse(f"there are {len(boosts)} weights for {len(attributes)} texts; give one for each")
         words = [*self._phrases, *self._words]
-        if not attributes or not (words or self._excluded):
+        if not attributes or not (words or self._excluded or self.options.match_empty):
             return TextClause(NOTHING)
+        if not (words or self._excluded):
+            # Excluding no term names the fields, and so selects the index that a text would.
+            analyzers = [self.options.analyzer]
+            analyzers += [unstemmed(analyzers[0])] if self.options.typos or self.options.prefix else []
+            return TextClause(NoneOf([TermMatch(name, one, (), 1) for one in analyzers for name in attributes]))
         each = [self._any_of([word], attributes) for word in words]
         is_all = self.options.operator == "and" or len(words) <= 1
         required = each if is_all else each[: len(self._phrases)] or [self._any_of(words, attributes)]

@@ -1,4 +1,4 @@
-"""Finds the filters after a search that a column file can decide."""
+"""Finds the filters and sort keys after a search that a column file can decide."""
 
 from __future__ import annotations
 
@@ -42,6 +42,23 @@ def path_predicates(site: SearchSite, value: Variable, vectors: str = "") -> Ite
         test = _substituted(condition, document, values)
         if is_pure(test) and site.is_known(test) and not needs_element(test) and _is_quiet(test):
             yield PathPredicate(paths, test)
+
+
+def tie_breakers(site: SearchSite) -> list[tuple[Keys, bool]] | None:
+    """Return the path of each sort key after the first, and whether it descends; None if one is no path.
+
+    The path of `_key` and `_id` is empty.
+    """
+    found: list[tuple[Keys, bool]] = []
+    for key in site.sort.keys[1:] if site.sort else ():
+        match _keys(site.definition(key.value), site.scan.variable):
+            case (Literal("_key" | "_id"),):
+                return [*found, ((), key.descending)]  # it leaves no ties
+            case tuple(keys) if _has_column(keys, ""):
+                found.append((keys, key.descending))
+            case _:
+                return None
+    return found if site.sort else None
 
 
 def _has_column(keys: Keys, vectors: str) -> bool:

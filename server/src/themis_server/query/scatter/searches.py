@@ -6,10 +6,9 @@ this release. Relevance uses the term statistics of the whole collection, which 
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache, partial
-from itertools import chain, islice, repeat
+from itertools import islice, takewhile
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -19,6 +18,7 @@ from themis_server.indexes.fulltext.analyzers import tokenize
 from themis_server.indexes.fulltext.inverted_index import Field
 from themis_server.indexes.paths import PathReader
 from themis_server.query.execution.text_clauses import DocumentTexts, weights_by_field, with_totals
+from themis_server.query.execution.tie_breakers import tie_order
 from themis_server.query.run import Stats
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.scatter.search_predicates import SentPredicate, sent
@@ -39,6 +39,7 @@ from themis_server.query.store import (
     TermWeight,
     TextQuery,
     TextWeight,
+    TieBreaker,
     VectorQuery,
     term_matches,
 )
@@ -68,7 +69,7 @@ class _Task(msgspec.Struct, frozen=True, omit_defaults=True):
     text: Any = None
     formula: RelevanceFormula | None = None
     weights: Sequence[TermWeight] = ()
-    splits_ties: bool = False
+    tie_breakers: Sequence[TieBreaker] | None = None
     bonuses: Sequence[tuple[Any, float]] = ()
     vector: tuple[str, Sequence[float], str, float] | None = None
     wanted: int | None = None
@@ -83,6 +84,8 @@ class _Hit(NamedTuple):
     uuid: bytes
     score: float
     stored: bytes
+    ties: Sequence[Any]
+    """The value of each tie-breaker."""
 
 
 class _Row(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -90,12 +93,12 @@ class _Row(msgspec.Struct, frozen=True, omit_defaults=True):
     counts: Sequence[int] = ()
     """Documents, tokens, and the document frequency of each term."""
     hits: Sequence[_Hit] = ()
-    groups: Sequence[tuple[int, Sequence[Any]]] = ()
-    """The values of the task's columns, each with the number of hits that have them."""
+    columns: Sequence[Sequence[Any]] = ()
+    """Those of a `ColumnBatch`."""
     horizon: float | None = None
-    """Set if the node stopped early: it has no further hit with this score or a better one."""
-    last_tied: tuple[int, bytes] | None = None
-    """If set, it may have further hits with that score, after this shard and uuid."""
+    """Set if the node stopped early: it has no further hit with a better score, nor one with this score."""
+    last_tied: _Hit | None = None
+    """If set, it may have further hits with that score, which sort after this one."""
 
 
 _decode_rows: Final = exact_json.decoder(list[_Row])
@@ -161,7 +164,7 @@ class ClusterSearch:
             formula=formula,
             weights=[one for one in weighted if isinstance(one, TermWeight)],
             bonuses=[(encode_query(one.query), one.boost) for one in weighted if isinstance(one, MatchBonus)],
-            splits_ties=where.splits_ties,
+            tie_breakers=where.tie_breakers,
             wanted=None if formula is None else max(_FIRST_HITS, where.limit),
         )
         return self._search(task, where)
@@ -173,7 +176,8 @@ class ClusterSearch:
         if slot_of(collection.id) is not None:
             return None
         rows = self._run(_Task(collection, text=encode_query(query), columns=names))
-        return (_expanded(row.groups, len(names)) for row in rows) if all(row.has_index for row in rows) else None
+        batches = (ColumnBatch(sum(row.columns[-1]), row.columns) for row in rows)
+        return batches if all(row.has_index for row in rows) else None
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
         """Implement `Store.vector_search`."""
@@ -196,7 +200,7 @@ class ClusterSearch:
             least = WORST if horizon is None else horizon - abs(horizon) * _TOLERANCE
             hits = sorted([hit for row in rows for hit in row.hits if hit.score >= least and hit.uuid not in seen])
             if cuts := [row.last_tied for row in rows if row.last_tied is not None and row.horizon == horizon]:
-                hits = [hit for hit in hits if (-hit.score, hit[:2]) <= (-(horizon or 0.0), min(cuts))]
+                hits = _up_to(_in_tie_order(task, cuts)[0], hits, task)
             yield self._documents(task.collection, hits)
             if horizon is None or task.wanted is None:
                 return
@@ -225,9 +229,9 @@ def run_task(
         return
     if task.columns is not None:
         columns = store.fulltext_columns(task.collection, decode_query(task.text), task.columns)
-        yield from [_Row(has_index=False)] if columns is None else (_Row(groups=_grouped(one)) for one in columns)
+        yield from [_Row(has_index=False)] if columns is None else (_Row(columns=one.columns) for one in columns)
         return
-    where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids, task.splits_ties)
+    where = SearchFilter([(one.path, compiled(one)) for one in task.predicates], task.uuids, task.tie_breakers)
     if task.vector is not None:
         attribute, target, metric, recall = task.vector
         near = VectorQuery(attribute, target, metric, task.wanted or 1, recall, where.predicates, where.uuids)
@@ -240,17 +244,36 @@ def run_task(
     if batches is None:
         yield _Row(has_index=False)
         return
-    count, room, worst = 0, _DOCUMENT_BYTES_MAX, (WORST, (0, b""))
+    found: list[_Hit] = []
+    room, read_ties = _DOCUMENT_BYTES_MAX, PathReader(where.tie_paths).row if where.tie_paths else lambda _: ()
     for batch in batches:
         for page in paged(_passing(batch, where, stats)):
             room -= bytes_of(page)
             owned = zip(store.owners(task.collection, [uuid for uuid, _ in page]), page, strict=True)
-            hits = [_Hit(shard, uuid, score(stored), stored if room > 0 else b"") for shard, (uuid, stored) in owned]
-            count, worst = count + len(hits), max(worst, *[(-hit.score, (hit.shard, hit.uuid)) for hit in hits])
+            hits = [
+                _Hit(shard, uuid, score(one), one if room > 0 else b"", read_ties(one)) for shard, (uuid, one) in owned
+            ]
+            found += [hit._replace(stored=b"") for hit in hits] if task.wanted is not None else ()
             yield _Row(hits=hits)
-        if task.wanted is not None and count >= task.wanted:
-            yield _Row(horizon=-worst[0], last_tied=worst[1] if task.splits_ties else None)
+        if task.wanted is not None and len(found) >= task.wanted:
+            horizon = min([hit.score for hit in found])
+            last = _in_tie_order(task, [hit for hit in found if hit.score == horizon])[-1]
+            yield _Row(horizon=horizon, last_tied=None if task.tie_breakers is None else last)
             return
+
+
+def _in_tie_order(task: _Task, hits: list[_Hit]) -> list[_Hit]:
+    """Sort hits with one score as the query does."""
+    hits, breakers = sorted(hits, key=lambda hit: hit[:2]), task.tie_breakers or ()
+    columns = [[hit.ties[at] for hit in hits] for at in range(len(breakers))]
+    return [hits[at] for at in tie_order(breakers, columns, [hit.uuid for hit in hits])]
+
+
+def _up_to(last: _Hit, hits: list[_Hit], task: _Task) -> list[_Hit]:
+    """Return the hits that do not sort after one."""
+    tied = _in_tie_order(task, [*[hit for hit in hits if hit.score == last.score], last])
+    before = {hit.uuid for hit in takewhile(lambda hit: hit is not last, tied)}
+    return [hit for hit in hits if hit.score > last.score or hit.uuid in before]
 
 
 def _passing(pairs: Iterable[Pair], where: SearchFilter, stats: Stats) -> Iterator[Pair]:
@@ -262,20 +285,6 @@ def _passing(pairs: Iterable[Pair], where: SearchFilter, stats: Stats) -> Iterat
             yield pair
         else:
             stats.documents_looked_up += 1
-
-
-def _grouped(batch: ColumnBatch) -> list[tuple[int, Sequence[Any]]]:
-    """Count the repeated rows of a batch. A column file gives one object for all occurrences of a value."""
-    if not batch.columns:
-        return [(batch.scanned, ())]
-    identities = list(zip(*[map(id, column) for column in batch.columns], strict=True))
-    values = dict(zip(identities, zip(*batch.columns, strict=True), strict=True))
-    return [(count, values[identity]) for identity, count in Counter(identities).items()]
-
-
-def _expanded(groups: Sequence[tuple[int, Sequence[Any]]], width: int) -> ColumnBatch:
-    columns = [list(chain.from_iterable([repeat(row[at], count) for count, row in groups])) for at in range(width)]
-    return ColumnBatch(sum([count for count, _ in groups]), columns)
 
 
 def _scorer(formula: RelevanceFormula | None, weights: Sequence[TextWeight]) -> Callable[[bytes], float]:

@@ -99,7 +99,7 @@ def test_a_search_uses_its_index(store: MemoryStore, text: str) -> None:
     assert run.stats.documents_read < 50
 
 
-def test_only_a_further_sort_key_needs_all_of_a_tie() -> None:
+def test_without_a_column_file_only_a_further_sort_key_needs_all_of_a_tie() -> None:
     equal = MemoryStore()
     equal.create("articles", [{"_key": f"a{n}", "n": n, "body": "topic1 " * (1 + (n < 2))} for n in range(200)])
     equal.has_words = True
