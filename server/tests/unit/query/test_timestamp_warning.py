@@ -1,4 +1,4 @@
-"""Comparing timestamps of nine and of three fractional digits warns, whichever access path does it."""
+"""Comparing two spellings of a time warns, whichever access path does it."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from themis_server.query.errors import Number
 pytestmark = pytest.mark.medium
 
 SHORT, LONG = "2026-05-04T00:00:00.000Z", "2026-05-04T00:00:00.000000000Z"
+LOCAL, DATE = SHORT[:-1], SHORT[:10]
 
 
 def _stores(stored: str, other: str) -> Iterator[tuple[MemoryStore, dict[str, Any]]]:
@@ -49,11 +50,36 @@ def _stores(stored: str, other: str) -> Iterator[tuple[MemoryStore, dict[str, An
     ],
 )
 def test_only_different_formats_warn(rest: str) -> None:
-    for stored, other in [(LONG, SHORT), (SHORT, LONG), (SHORT, SHORT), (LONG, LONG), ("x" * len(LONG), SHORT)]:
+    mixed = [(LONG, SHORT), (SHORT, LONG), (LOCAL, SHORT), (SHORT, LOCAL), (LONG[:-1], LONG), (LONG, LONG[:-1])]
+    for stored, other in [*mixed, (SHORT, SHORT), (LONG, LONG), (LOCAL, LOCAL), ("x" * len(LONG), SHORT)]:
         text = f"FOR s IN sales {rest.replace('LITERAL', repr(other))}"
-        expected = {Number.INVALID_DATE_VALUE} if {stored, other} == {SHORT, LONG} else set()
+        expected = {Number.INVALID_DATE_VALUE} if (stored, other) in mixed else set()
         for number, (store, options) in enumerate(_stores(stored, other)):
             assert set(run_query(text, store, {"t": other}, **options).warnings) == expected, (stored, other, number)
+
+
+@pytest.mark.parametrize("end", ["RETURN s", "COLLECT WITH COUNT INTO n RETURN n"])
+@pytest.mark.parametrize("bound", ["@t", "CONCAT(@t, '')"])
+def test_a_date_warns_only_where_it_is_on_the_wrong_side_of_its_midnight(bound: str, end: str) -> None:
+    wrong = [(DATE, operator, midnight) for operator in (">=", "<", "==") for midnight in (SHORT, LOCAL)]
+    right = [(DATE, ">", SHORT), (DATE, "<=", SHORT), (SHORT, ">=", DATE), (SHORT, "<", DATE)]
+    for stored, operator, other in [*wrong, *right, (DATE, ">=", "2026-05-04T00:00:01.000Z")]:
+        for number, (store, options) in enumerate(_stores(stored, other)):
+            output = run_query(f"FOR s IN sales FILTER s.at {operator} {bound} {end}", store, {"t": other}, **options)
+            assert bool(output.warnings) == ((stored, operator, other) in wrong), (stored, operator, other, number)
+
+
+def test_a_right_result_does_not_fail_on_a_warning() -> None:
+    other_day = SHORT.replace("04", "05")
+    right = [(SHORT, ">=", LOCAL), (LOCAL, ">", SHORT), (LOCAL, "==", other_day), (DATE, "==", other_day)]
+    for stored, operator, other in right:
+        for store, options in _stores(stored, other):
+            text = f"FOR s IN sales FILTER s.at {operator} @t RETURN s"
+            assert len(run_query(text, store, {"t": other}, fail_on_warning=True, **options).rows) == (operator == ">=")
+
+
+def test_two_parameters_warn_too() -> None:
+    assert run_query("RETURN @a >= @b ? 1 : 2", params={"a": LOCAL, "b": SHORT}).warnings == [Number.INVALID_DATE_VALUE]
 
 
 def test_the_warning_is_given_once_and_names_the_remedy() -> None:

@@ -67,15 +67,21 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
         (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: short-circuiting would skip the second assignment.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        may_be_mixed = f"{again}.__class__ is str and len({again}) + len({other_again}) in MIXED_LENGTHS"
-        check = f"{_timestamp_check(operator)}(run, {again}, {other_again})"
+        may_be_mixed = f"{again}.__class__ is str and len({again}) * len({other_again}) in MIXED_LENGTHS"
+        check = _timestamp_check(operator, again, other_again)
         plain = f"{may_be_mixed} and {check} or {again} {operator} {other_again}"
         return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
     return _call(operator, write.value(left), write.value(right))
 
 
-def _timestamp_check(operator: str) -> str:
-    return "check_equality" if operator in ("==", "!=") else "check_timestamps"
+def _timestamp_check(operator: str, left: str, right: str) -> str:
+    if operator in ("==", "!="):
+        return f"check_equality(run, {left}, {right})"
+    return (
+        f"check_timestamps(run, {left}, {right})"
+        if operator in ("<", ">=")
+        else f"check_timestamps(run, {right}, {left})"
+    )
 
 
 def _call(operator: str, left: str, right: str) -> str:
@@ -174,9 +180,7 @@ def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant:
     tests = [lengths, f"{value}.__class__ is str"]
     if value != again:
         tests.reverse()  # the assignment must not be skipped
-    check = (
-        f"{' and '.join(tests)} and len({again}) in {lengths} and {_timestamp_check(operator)}(run, {again}, {other})"
-    )
+    check = f"{' and '.join(tests)} and len({again}) in {lengths} and {_timestamp_check(operator, again, other)}"
     return f"({check} or {_compare_as(write, kind, operator, again, other)})"
 
 

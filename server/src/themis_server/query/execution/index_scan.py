@@ -35,7 +35,7 @@ from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
-from themis_server.query.values.timestamps import counterpart, other_lengths
+from themis_server.query.values.timestamps import check_equality, other_lengths, other_spellings
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import attributes, exact_json
 from themis_server.storage.pages import Pair, paged
@@ -268,7 +268,7 @@ class IndexScanner:
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
         for mismatch in mismatches(lookups[0][2], lookups[-1][3]):
             doubtful += mismatch.spans(index, equal) or ()
-        if others := _counterparts(equal):
+        for others in _counterparts(equal):
             doubtful += spans_of(index, others, None, None) or ()
         if doubtful:
             self.in_one_round(lambda other: other.count(lookups))
@@ -322,14 +322,15 @@ class IndexScanner:
         return True
 
     def _check_equal_timestamps(self, index: Index, equal: Sequence[Sequence[Any]]) -> None:
-        """Warn if a lookup misses entries only because their timestamps have the other format."""
-        if (index.number, _EQUAL_FIELDS) in self._checked or not (others := _counterparts(equal)):
+        """Warn if a lookup misses entries only because their times are spelled differently."""
+        if (index.number, _EQUAL_FIELDS) in self._checked or not (counterparts := _counterparts(equal)):
             return
         self._checked.add((index.number, _EQUAL_FIELDS))
-        ranges = [span for span in spans_of(index, others, None, None) or () if span is not OVERFLOW_SPAN]
-        if ranges and self._has_entries(index, others, ranges):
-            for values, found in zip(equal, others, strict=True):
-                check_ordering(self.run, values[0], found[0])
+        for others in counterparts:
+            ranges = [span for span in spans_of(index, others, None, None) or () if span is not OVERFLOW_SPAN]
+            if ranges and self._has_entries(index, others, ranges):
+                for values, found in zip(equal, others, strict=True):
+                    check_equality(self.run, values[0], found[0])
 
     def _has_entries(self, index: Index, equal: Sequence[Sequence[Any]], ranges: list[Span]) -> bool:
         if index == self._index:
@@ -348,13 +349,16 @@ class IndexScanner:
         return self._probes > self._probes_max
 
 
-def _counterparts(equal: Sequence[Sequence[Any]]) -> list[list[Any]] | None:
-    """Return the leading values of a lookup with their timestamps in the other format; None if there are none."""
+def _counterparts(equal: Sequence[Sequence[Any]]) -> list[list[list[Any]]]:
+    """Return the leading values of a lookup once for each other spelling of their timestamps, if they have any."""
     for values in equal:
-        if values and other_lengths(values[0]):
-            found = [[other for other in map(counterpart, some) if other] or list(some) for some in equal]
-            return found if all(found) else None
-    return None
+        if values and (count := len(other_spellings(values[0]))):
+            return [[_respelled(some, at) for some in equal] for at in range(count)] if all(equal) else []
+    return []
+
+
+def _respelled(values: Sequence[Any], at: int) -> list[Any]:
+    return [other for value in values for other in other_spellings(value)[at : at + 1]] or list(values)
 
 
 def spans_by_index(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:

@@ -22,7 +22,7 @@ from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
 from themis_server.query.values.durations import duration_seconds
 from themis_server.query.values.order import compare
-from themis_server.query.values.timestamps import check_timestamps, misordered_range
+from themis_server.query.values.timestamps import check_timestamps, misordered_ranges
 
 _CHARACTERS_SHOWN: Final = 40
 _PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
@@ -44,7 +44,7 @@ def _holds_number(text: str) -> bool:
 def check_ordering(run: Run, left: Any, right: Any) -> None:
     """Warn, once for each query, if one value is a number and the other one a string that holds a number.
 
-    Two strings are checked as timestamps.
+    Two strings are checked as timestamps, for `left < right` or `left >= right`.
     """
     text, number = (left, right) if left.__class__ is str else (right, left)
     if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
@@ -143,7 +143,7 @@ class TypeMismatch(NamedTuple):
 
 def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
     """Return the values to warn of when they are compared with any of some bounds."""
-    found = [excluded_mismatch(bound, bound) for bound in bounds]
+    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in bounds if bound is not None]
     return list({one.ranges: one for one in found if one is not None}.values())
 
 
@@ -151,10 +151,18 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
     """Return the values to warn of that an index range with these bounds leaves out."""
     if high is not None and high.warns and high.value.__class__ in NUMBERS:
         return TypeMismatch(high.value, _NUMERIC_STRINGS)
-    if low is not None and (others := misordered_range(low.value)) and others[0] < low.value:
-        return TypeMismatch(low.value, (others,))
-    if high is not None and (others := misordered_range(high.value)) and others[0] > high.value:
-        return TypeMismatch(high.value, (others,))
+    if (
+        low is not None
+        and (others := misordered_ranges(low.value, with_prefixes=not low.is_open))
+        and others[0][0] < low.value
+    ):
+        return TypeMismatch(low.value, others)
+    if (
+        high is not None
+        and (others := misordered_ranges(high.value, with_prefixes=False))
+        and others[-1][0] > high.value
+    ):
+        return TypeMismatch(high.value, others)
     if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
         return TypeMismatch(low.value, (_ALL_NUMBERS,))
     return None

@@ -119,13 +119,13 @@ def less(run: Run, left: Any, right: Any) -> bool:
 
 def less_equal(run: Run, left: Any, right: Any) -> bool:
     """`left <= right`."""
-    check_ordering(run, left, right)
+    check_ordering(run, right, left)
     return compare_operands(run, left, right) <= 0
 
 
 def greater(run: Run, left: Any, right: Any) -> bool:
     """`left > right`."""
-    check_ordering(run, left, right)
+    check_ordering(run, right, left)
     return compare_operands(run, left, right) > 0
 
 

@@ -44,8 +44,8 @@ def first_document(run: Run, value: Any, *values: Any) -> Any:
 def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, includes_high: Any) -> Any:
     """Return whether a value of any type lies between `low` and `high`; each bound can be inclusive."""
     if value.__class__ is str:
-        check_timestamps(run, value, low)
-        check_timestamps(run, value, high)
+        check_timestamps(run, *((value, low) if includes_low else (low, value)))
+        check_timestamps(run, *((high, value) if includes_high else (value, high)))
     above, below = compare_operands(run, value, low), compare_operands(run, value, high)
     return (above > 0 or (above == 0 and to_bool(includes_low))) and (
         below < 0 or (below == 0 and to_bool(includes_high))
