@@ -4,14 +4,26 @@ from __future__ import annotations
 
 import math
 from copy import copy
-from typing import Final
+from typing import Final, Self
 
 import msgspec
 
 from themis import ThemisClient
 from themis.exact_float import ExactFloat
 
-__all__ = ["decode", "encode", "encode_canonically", "exact_client", "parse_fraction"]
+__all__ = ["QuotedNumber", "decode", "encode", "encode_canonically", "exact_client", "parse_fraction"]
+
+
+class QuotedNumber(ExactFloat):
+    """A number that the file has as a string. Keys are derived from that string."""
+
+    text: str
+
+    def __new__(cls, digits: str | float, text: str = "") -> Self:
+        """Take the number as JSON, and as the file spells it."""
+        number = super().__new__(cls, digits)
+        number.text = text
+        return number
 
 
 def parse_fraction(digits: str) -> float:
@@ -34,7 +46,11 @@ def _digits(value: object) -> msgspec.Raw:
     return msgspec.Raw(repr(value))
 
 
+def _canonical(value: float) -> float | str:
+    return value.text if isinstance(value, QuotedNumber) else float.__float__(value)
+
+
 decode: Final = msgspec.json.Decoder(float_hook=parse_fraction).decode
 encode: Final = msgspec.json.Encoder(enc_hook=_digits).encode
-encode_canonically: Final = msgspec.json.Encoder(enc_hook=float.__float__, order="sorted").encode
+encode_canonically: Final = msgspec.json.Encoder(enc_hook=_canonical, order="sorted").encode
 """With sorted members and rounded numbers. Keys are derived from this form, so it must not change."""

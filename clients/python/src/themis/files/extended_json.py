@@ -14,6 +14,7 @@ from typing import Any, Final
 from uuid import UUID
 
 from themis.files.dates import from_nanoseconds, to_iso
+from themis.files.exact_json import QuotedNumber
 from themis.files.reader import KEY, is_list, is_object
 
 __all__ = ["applies_to", "to_plain_json"]
@@ -51,14 +52,19 @@ def _date(members: dict[str, Any]) -> str:
 
 
 def _number(text: Any) -> int | float | str:
-    """Parse a decimal; keep it as a string if a JSON number cannot represent it exactly."""
+    """Parse a decimal; keep it as a string if it is beyond the range of a double."""
     number = Decimal(text)
     if not number.is_finite():
         return str(text)
     if number == number.to_integral_value() and abs(number) < 1 << 63:
         return int(number)
     rounded = float(number)
-    return rounded if Decimal(repr(rounded)) == number else str(text)
+    if Decimal(repr(rounded)) == number:
+        return rounded
+    if math.isinf(rounded) or not rounded:
+        return str(text)
+    is_too_long = number.as_tuple().exponent == 0 and not -(2**63) <= number < 2**64
+    return QuotedNumber(f"{number}e0" if is_too_long else str(number), str(text))
 
 
 def _double(members: dict[str, Any]) -> float | str:

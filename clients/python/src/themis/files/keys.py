@@ -129,4 +129,4 @@ def _key_string(value: Any, column: str) -> str:
         raise MissingKeyError(f"key column {column} is empty")
     if isinstance(value, str):
         return value if value.isascii() else normalize("NFC", value)
-    return _encode(value).decode()
+    return value.text if isinstance(value, exact_json.QuotedNumber) else _encode(value).decode()
