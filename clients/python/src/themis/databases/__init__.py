@@ -2,9 +2,10 @@
 
 A source describes itself as a `SourceDatabase`: definitions, rows, and what it has to leave out.
 
-- `postgres` (with `postgres_catalog` and `postgres_types`) and `sqlite` (with `sqlite_catalog`) fill in the tables of
-  `relational`, which turns them into definitions. `sql_expressions` translates their checks and index expressions.
-- `mongodb` and `mongodump` share `mongo_collection`, `mongo_indexes` and `bson_values`.
+- `postgres` (with `postgres_catalog`, `postgres_scan`, `postgres_types`) and `sqlite` (with `sqlite_catalog`) fill in
+  the tables of `relational`, which turns them into definitions. `sql_expressions` translates their expressions.
+- `mongodb` and `mongodump` share `mongo_collection`, `mongo_fields`, `mongo_indexes` and `bson_values`.
+- `timestamps` has their format of times, and `differences` the reasons why a copy may answer otherwise.
 - `arangodump` adds definitions and graphs to the reader in `themis.files`.
 
 `command` opens the source and runs the steps: `target` creates and publishes the collections, `transfer` loads and

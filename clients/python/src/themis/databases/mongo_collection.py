@@ -10,9 +10,10 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from themis.databases.bson_values import BsonConverter, IdKeys
+from themis.databases.mongo_fields import MongoFields
 from themis.databases.mongo_indexes import MongoIndexes
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable, stored_key, substitute_attribute
-from themis.databases.timestamps import choose_digits
+from themis.databases.timestamps import choose_formats, note_format
 from themis.files.reader import KEY, RejectedRow
 from themis.schema.definitions import CollectionDefinition
 
@@ -30,8 +31,9 @@ _OMITTED_OPTIONS: Final = {
 
 def create_converter(database: SourceDatabase, options: SourceOptions) -> BsonConverter:
     """Create the converter for a copy. The original precision of BSON's dates is milliseconds."""
-    wanted = None if options.datetimes == "original" else options.datetimes
-    return BsonConverter(choose_digits(database, wanted, ()) or 0)
+    formats = choose_formats(None if options.datetimes == "original" else options.datetimes)
+    note_format(database, formats, ())
+    return BsonConverter(formats.fraction_digits or 0)
 
 
 class MongoCollection:
@@ -51,7 +53,8 @@ class MongoCollection:
         converter: BsonConverter,
     ) -> None:
         self._database, self._documents, self._converter = database, documents, converter
-        self._indexes = MongoIndexes(name, indexes)
+        self._fields = MongoFields()
+        self._indexes = MongoIndexes(name, indexes, self._fields)
         self._has_unique_ids = "timeseries" not in options
         self._moved: dict[str, str] = {}
         database.omissions += [f"{what} of {name}" for option, what in _OMITTED_OPTIONS.items() if options.get(option)]
@@ -66,9 +69,11 @@ class MongoCollection:
                 except self._converter.bson.InvalidBSON as error:
                     yield RejectedRow(number, f"invalid BSON: {error}", base64.b64encode(data).decode())
                     continue
+                self._fields.observe(decoded)
                 self._indexes.observe(decoded)
                 yield self._convert(decoded, keys)
-        table.definition = replace(table.definition, indexes=self._indexes.define(self._database.omissions))
+        table.definition = replace(table.definition, indexes=self._indexes.define(self._database))
+        self._database.notes += self._fields.notes(table.name)
         self._database.notes += [f"{table.name}: {new} holds the original {old}" for new, old in self._moved.items()]
 
     def _convert(self, decoded: dict[str, Any], keys: IdKeys) -> dict[str, Any]:

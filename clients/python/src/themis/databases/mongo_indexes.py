@@ -9,11 +9,14 @@ import json
 import math
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Any, Final
 
 from msgspec.structs import replace
 
-from themis.databases.source import RESERVED_ATTRIBUTES, substitute_attribute, valid_names
+from themis.databases.differences import UniqueDifference, unique_note
+from themis.databases.mongo_fields import MongoFields
+from themis.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
 from themis.files.reader import is_list, is_object
 from themis.schema.definitions import IndexDefinition
 
@@ -43,8 +46,8 @@ class _UnsupportedIndexError(Exception):
 class MongoIndexes:
     """The indexes of a collection, as `listIndexes` describes them."""
 
-    def __init__(self, collection: str, indexes: Sequence[Mapping[str, Any]]) -> None:
-        self._collection = collection
+    def __init__(self, collection: str, indexes: Sequence[Mapping[str, Any]], fields: MongoFields) -> None:
+        self._collection, self._fields = collection, fields
         self._indexes = [one for one in indexes if list(one["key"]) != ["_id"]]
         self._paths = {field: field.split(".") for index in self._indexes for field in index["key"]}
         self._spellings: defaultdict[str, set[str]] = defaultdict(set)
@@ -59,9 +62,10 @@ class MongoIndexes:
                 if type(value).__name__ != "DatetimeMS":
                     self._undated.add(field)
 
-    def define(self, omissions: list[str]) -> list[IndexDefinition]:
-        """Return the definitions, and name the indexes that have none."""
+    def define(self, database: SourceDatabase) -> list[IndexDefinition]:
+        """Return the definitions, and name the indexes that have none or differ."""
         found: list[IndexDefinition] = []
+        omissions = database.omissions
         for name, index in zip(valid_names([one["name"] for one in self._indexes]), self._indexes, strict=True):
             what = f"{'unique ' if index.get('unique') else ''}index {index['name']} of {self._collection}"
             try:
@@ -69,6 +73,8 @@ class MongoIndexes:
             except _UnsupportedIndexError as reason:
                 omissions.append(f"{what}: {reason}")
                 continue
+            if index.get("unique") and "_id" not in index["key"]:
+                database.notes += unique_note(what, self._unique_differences(index, definitions[0]))
             if "collation" in index:
                 omissions.append(f"collation of {what}: strings compare by code point")
             if len(set(index.get("weights", {}).values())) > 1:
@@ -97,6 +103,12 @@ class MongoIndexes:
             sparse=bool(index.get("sparse")),
             where=_condition(index.get("partialFilterExpression", {})) or None,
         )
+        if definition.unique and definition.sparse and len(definition.fields) > 1:
+            # MongoDB leaves a document out if it lacks all the fields, and a sparse index here if it lacks any.
+            present = [f"{_quoted(field.partition('[*]')[0])} != null" for field in definition.fields]
+            definition = replace(
+                definition, sparse=False, where=None if "_id" in index["key"] else " || ".join(present)
+            )
         if "expireAfterSeconds" not in index:
             return [definition]
         if not self._undated.isdisjoint(index["key"]) or definition.fields != list(index["key"]):
@@ -105,6 +117,22 @@ class MongoIndexes:
             definition, type="ttl", unique=False, sparse=False, expire_after_s=int(index["expireAfterSeconds"])
         )
         return [definition, replace(ttl, name=valid_names([name], [name])[0])] if definition.unique else [ttl]
+
+    def _unique_differences(self, index: Mapping[str, Any], definition: IndexDefinition) -> Iterator[UniqueDifference]:
+        tests = list(_filter_tests(index.get("partialFilterExpression", {})))
+        if index.get("sparse") or any(is_object(wanted) and "$exists" in wanted for _, wanted in tests):
+            yield UniqueDifference.NULLS
+        if tests:
+            yield UniqueDifference.FILTERED_ARRAYS
+        for field, path in zip(index["key"], definition.fields, strict=True):
+            types = self._fields.types(field)
+            yield UniqueDifference.ONLY_ARRAYS if "[*]" in path else UniqueDifference.NEW_ARRAYS
+            if "dict" in types:
+                yield UniqueDifference.NESTED
+            if "Decimal128" in types:
+                yield UniqueDifference.DOUBLES
+            if self._fields.is_mixed(field):
+                yield UniqueDifference.MIXED_TYPES
 
     def _field(self, field: str) -> str:
         if field == "_id":
@@ -138,13 +166,25 @@ def _text_index(name: str, index: Mapping[str, Any]) -> IndexDefinition:
     return IndexDefinition(name=name, type="fulltext", fields=fields, analyzer=f"text_{code}")
 
 
+def _quoted(path: str) -> str:
+    return ".".join(f"`{name}`" for name in path.split("."))
+
+
+def _filter_tests(query: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    for field, wanted in query.items():
+        if field in ("$and", "$or"):
+            yield from chain.from_iterable(map(_filter_tests, wanted))
+        else:
+            yield field, wanted
+
+
 def _condition(query: Mapping[str, Any]) -> str:
     tests: list[str] = []
     for field, wanted in query.items():
         if field in ("$and", "$or"):
             tests.append(f"({(' && ' if field == '$and' else ' || ').join(map(_condition, wanted))})")
         else:
-            path = ".".join(f"`{name}`" for name in field.split("."))
+            path = _quoted(field)
             tests += [
                 _test(path, *test) for test in (wanted if is_object(wanted) and wanted else {"$eq": wanted}).items()
             ]

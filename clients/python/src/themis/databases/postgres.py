@@ -9,16 +9,28 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
 from importlib import import_module
+from itertools import compress
 from typing import Any, Final
 
 import msgspec
 from msgspec.structs import astuple
 
 from themis.databases import postgres_catalog as catalog
+from themis.databases.differences import Difference
+from themis.databases.postgres_scan import scan_statement
 from themis.databases.postgres_types import TypeCatalog, ValueType
-from themis.databases.relational import Check, Column, ForeignKey, Index, Table, define_collection, quote
+from themis.databases.relational import (
+    Check,
+    Column,
+    ForeignKey,
+    Index,
+    Table,
+    define_collection,
+    note_differences,
+    quote,
+)
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
-from themis.databases.timestamps import choose_digits
+from themis.databases.timestamps import choose_formats, note_format
 from themis.databases.urls import SourceUrl
 from themis.exact_float import ExactFloat, parse_float
 from themis.files.errors import FileError, import_optional
@@ -93,7 +105,7 @@ class _Snapshot:
 
     def __init__(self, connection: Any, label: str, options: SourceOptions) -> None:
         self._connection, self._options = connection, options
-        self._database = SourceDatabase(label)
+        self._database, self._formats = SourceDatabase(label), choose_formats(options.datetimes)
         connection.execute(_BEGIN)
         self._schemas = self._choose_schemas()
         tables = self._query(catalog.TABLES, schemas=self._schemas)
@@ -110,28 +122,28 @@ class _Snapshot:
         if self._query(catalog.TABLES, schemas=self._schemas) != tables:
             raise FileError(f"The tables of {label} changed as the copy began. Run the command again.")
         self._columns, self._constraints = self._by_owner(catalog.COLUMNS), self._by_owner(catalog.CONSTRAINTS)
-        self._types = TypeCatalog({row.oid: row for row in self._query(catalog.TYPES)}, self._columns)
+        self._types = TypeCatalog({row.oid: row for row in self._query(catalog.TYPES)}, self._columns, self._formats)
 
     def describe(self) -> SourceDatabase:
         database, relations, indexes = self._database, self._relations, self._by_owner(catalog.INDEXES)
         for oid, relation in relations.items():
+            findings = self._scan(relation, self._columns[oid])
             for row in self._columns[oid]:
-                self._add_column(relation, row)
+                self._add_column(relation, row, findings[row.name])
             for row in self._constraints[oid]:
                 self._add_constraint(relation.table, row)
             for row in indexes[oid]:
                 self._add_index(relation.table, row)
-            self._scan(relation)
             relation.table.settle_primary_key(database, has_valid_keys=self._has_valid_keys(relation))
-        digits = None
         if any(type_.has_timestamps for relation in relations.values() for type_ in relation.types.values()):
             precise = [relation.table.name for relation in relations.values() if relation.has_microseconds]
-            digits = choose_digits(database, self._options.datetimes, precise)
+            note_format(database, self._formats, precise)
+        note_differences([relation.table for relation in relations.values()], database)
         sequences = self._add_sequences()
         for oid, relation in relations.items():
             for row in self._columns[oid]:
-                self._add_default(relation, row, digits, sequences.get(row.sequence))
-            definition, rows = define_collection(relation.table, database), partial(self._rows, relation, digits)
+                self._add_default(relation, row, sequences.get(row.sequence))
+            definition, rows = define_collection(relation.table, database), partial(self._rows, relation)
             database.tables.append(SourceTable(relation.table.name, definition, rows, relation.count))
         others = self._query(catalog.OTHER_OBJECTS, schemas=self._schemas)
         database.omissions += [row.what for row in others if self._options.collection is None or row.owner in relations]
@@ -146,16 +158,27 @@ class _Snapshot:
     def _qualified(self, row: Any) -> str:
         return str(row.name) if row.schema == self._main_schema else f"{row.schema}_{row.name}"
 
-    def _add_column(self, relation: _Relation, row: Any) -> None:
-        type_ = relation.types[row.name] = self._types.resolve(row.type, row.modifier)
-        domains = self._types.domains(row.type)
-        relation.table.columns[row.name] = Column(
+    def _add_column(self, relation: _Relation, row: Any, findings: set[Difference]) -> None:
+        # The clients that need --datetimes write durations as text.
+        if relation.types[row.name].has_intervals and (
+            Difference.DURATION_TEXT in findings or not self._formats.lossless
+        ):
+            relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
+            findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS}
+        type_, domains = relation.types[row.name], self._types.domains(row.type)
+        if not self._formats.lossless or type_.name == "timestamp":
+            findings = findings - {Difference.MICROSECONDS}
+        column = relation.table.columns[row.name] = Column(
             row.name,
             {**type_.schema, **({"description": row.comment} if row.comment else {})},
             type_.kind,
             is_nullable=not any(one.is_required for one in [row, *domains]),
             ignores_case=row.ignores_case or type_.name == "citext",
+            differences=set(filter(None, [*findings, type_.difference, row.is_collated and Difference.COLLATION])),
+            uniqueness=type_.uniqueness,
         )
+        if Difference.NOT_FINITE in findings:
+            column.schema.update(type=["number", "string"], pattern=_NUMBER_AS_STRING)
         for domain in domains:
             for constraint in self._constraints[domain.oid]:
                 self._add_constraint(relation.table, constraint, row.name)
@@ -179,28 +202,23 @@ class _Snapshot:
 
     def _add_index(self, table: Table, row: Any) -> None:
         if row.is_ordinary:
+            included, ignores_case = tuple(row.included), tuple(row.ignores_case)
             table.indexes.append(
-                Index(row.name, row.keys, row.is_unique, row.predicate, tuple(row.included), row.are_nulls_distinct)
+                Index(row.name, row.keys, row.is_unique, row.predicate, included, row.are_nulls_distinct, ignores_case)
             )
         else:
             self._database.omissions.append(f"index {row.name} of {table.name}: {row.sql}")
 
-    def _scan(self, relation: _Relation) -> None:
-        """Count the rows, and look for timestamps finer than milliseconds and numbers that JSON lacks."""
-        table, types = relation.table, relation.types
-        precise = [_has_microseconds(quote(name), type_) for name, type_ in types.items() if type_.has_timestamps]
-        numbers = [name for name, type_ in types.items() if type_.name in ("float4", "float8", "numeric")]
-        tests = [" OR ".join(precise) or "false", *(_is_no_double(quote(name), types[name]) for name in numbers)]
-        found = ", ".join(f"bool_or({test})" for test in tests)
-        [(relation.count, (relation.has_microseconds, *have_strings))] = self._query(
-            f"SELECT count(*) AS total, ARRAY[{found}] AS found FROM {relation.sql}"
-        )
-        for name, has_strings in zip(numbers, have_strings, strict=True):
-            if has_strings:
-                table.columns[name].schema.update(type=["number", "string"], pattern=_NUMBER_AS_STRING)
-                self._database.notes.append(
-                    f"{table.name}.{name}: NaN, infinities and numbers beyond the range of a double become strings"
-                )
+    def _scan(self, relation: _Relation, columns: Sequence[Any]) -> dict[str, set[Difference]]:
+        """Resolve the types, count the rows, and return what was found in each column."""
+        relation.types = {row.name: self._types.resolve(row.type, row.modifier) for row in columns}
+        statement, meanings = scan_statement(relation.sql, relation.types)
+        [(relation.count, flags)] = self._query(statement)
+        findings = {name: set[Difference]() for name in relation.types}
+        for name, finding in compress(meanings, flags):
+            findings[name].add(finding)
+        relation.has_microseconds = any(Difference.MICROSECONDS in found for found in findings.values())
+        return findings
 
     def _has_valid_keys(self, relation: _Relation) -> bool:
         types = {quote(name): relation.types[name] for name in relation.table.primary_key}
@@ -243,7 +261,7 @@ class _Snapshot:
                 copied[row.oid] = name
         return copied
 
-    def _add_default(self, relation: _Relation, row: Any, digits: int | None, sequence: str | None) -> None:
+    def _add_default(self, relation: _Relation, row: Any, sequence: str | None) -> None:
         column, type_, omissions = relation.table.columns[row.name], relation.types[row.name], self._database.omissions
         where = f"{relation.table.name}.{row.name}"
         default = next((one.default for one in [row, *self._types.domains(row.type)] if one.default), "")
@@ -254,11 +272,14 @@ class _Snapshot:
             omissions.append(f"default of {where}: {remedy}")
         elif _NEW_UUID.fullmatch(default):
             column.generator = "uuid"
-        elif _NOW.fullmatch(default) and (type_.name, digits) == ("timestamptz", 3):  # the format that is generated
+        elif _NOW.fullmatch(default) and (type_.name, self._formats.fraction_digits) == (
+            "timestamptz",
+            3,
+        ):  # the format that is generated
             column.generator = "now"
         elif _CONSTANT.fullmatch(default):
             [(text,)] = self._query(f"SELECT to_json({type_.select(f'({default})::{row.type_sql}')})::text AS value")
-            encoded = msgspec.json.encode(type_.convert(msgspec.Raw(text or "null"), digits))
+            encoded = msgspec.json.encode(type_.convert(msgspec.Raw(text or "null")))
             value = msgspec.json.Decoder(float_hook=parse_float).decode(encoded)
             if isinstance(value, ExactFloat) or (isinstance(value, str) and type_.kind == "number"):
                 omissions.append(f"default of {where}: {default}")
@@ -267,7 +288,7 @@ class _Snapshot:
         elif default:
             omissions.append(f"default of {where}: {default}")
 
-    def _rows(self, relation: _Relation, digits: int | None) -> Rows:
+    def _rows(self, relation: _Relation) -> Rows:
         table, types = relation.table, relation.types
         attributes = list(map(table.attribute, types))
         # Only the primary key is parsed. The fields of an anonymous row are called f1, f2 and so on.
@@ -290,7 +311,7 @@ class _Snapshot:
                     yield RejectedRow(number, f"a JSON value cannot be stored: {error}", text.decode())
                     continue
                 for attribute, convert in converters:
-                    document[attribute] = convert(document[attribute], digits)
+                    document[attribute] = convert(document[attribute])
                 yield document
 
     def _query(self, sql: str, **parameters: Sequence[str]) -> list[Any]:
@@ -304,16 +325,3 @@ class _Snapshot:
         for row in self._query(sql):
             groups[row.owner].append(row)
         return groups
-
-
-def _has_microseconds(column: str, type_: ValueType) -> str:
-    if type_.name in ("array", "record"):
-        return f"{column}::text ~ ':[0-9][0-9][.][0-9]{{4}}'"
-    return f"{column} <> date_trunc('milliseconds', {column})"
-
-
-def _is_no_double(column: str, type_: ValueType) -> str:
-    """The condition that a number becomes a string. PostgreSQL sorts NaN above infinity."""
-    if type_.name == "numeric":
-        return f"{column} <> 0 AND abs({column}) NOT BETWEEN 5e-324 AND 1.7976931348623157e308"
-    return f"abs({column}) >= 'Infinity'"

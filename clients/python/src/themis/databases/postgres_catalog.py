@@ -43,6 +43,10 @@ SELECT attrelid AS owner, attname AS name, atttypid AS type, atttypmod AS modifi
     format_type(atttypid, atttypmod) AS type_sql, pg_get_expr(adbin, adrelid) AS default,
     attgenerated <> '' AS is_generated, col_description(attrelid, attnum) AS comment,
     NOT coalesce(collisdeterministic, true) AS ignores_case,
+    CASE collprovider WHEN 'c' THEN collcollate::text WHEN 'i' THEN 'ICU' WHEN 'd' THEN (
+        SELECT CASE to_jsonb(b) ->> 'datlocprovider' WHEN 'i' THEN 'ICU' WHEN 'b' THEN 'C' ELSE datcollate::text END
+        FROM pg_database b WHERE datname = current_database())
+    END !~* '^(C|POSIX|C[.]UTF-?8)$' AS is_collated,
     CASE WHEN attidentity <> '' THEN pg_get_serial_sequence(attrelid::regclass::text, attname)::regclass::oid
         ELSE (SELECT min(refobjid) FROM pg_depend JOIN pg_sequence ON seqrelid = refobjid
             WHERE classid = 'pg_attrdef'::regclass AND objid = d.oid AND refclassid = 'pg_class'::regclass)
@@ -64,7 +68,9 @@ SELECT indrelid AS owner, relname AS name, indisunique AS is_unique, pg_get_expr
     amname IN ('btree', 'hash', 'brin') AND indisvalid AS is_ordinary, pg_get_indexdef(indexrelid) AS sql,
     ARRAY(SELECT pg_get_indexdef(indexrelid, k, false) FROM generate_series(1, indnkeyatts) k ORDER BY k) AS keys,
     {_column_names("indrelid", "(indkey::int2[])[indnkeyatts:]")} AS included,
-    NOT to_jsonb(i) @> '{{"indnullsnotdistinct": true}}' AS are_nulls_distinct
+    NOT to_jsonb(i) @> '{{"indnullsnotdistinct": true}}' AS are_nulls_distinct,
+    ARRAY(SELECT NOT coalesce(collisdeterministic, true) FROM unnest(indcollation::oid[]) WITH ORDINALITY AS k (id, at)
+        LEFT JOIN pg_collation l ON l.oid = k.id ORDER BY k.at) AS ignores_case
 FROM pg_index i JOIN pg_class c ON c.oid = indexrelid JOIN pg_am a ON a.oid = relam
 WHERE NOT indisprimary AND NOT indisexclusion AND relnamespace <> 'pg_catalog'::regnamespace ORDER BY relname"""
 

@@ -2,21 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from itertools import zip_longest
 from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
 from themis._generated.models import CollectionOptionsChange, OnDelete
+from themis.databases.differences import Difference, UniqueDifference, difference_notes, unique_note
 from themis.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
 from themis.schema.definitions import CollectionDefinition, IndexDefinition, SavedForeignKey, SchemaDefinition
 
-__all__ = ["Check", "Column", "ForeignKey", "Index", "Table", "define_collection", "quote"]
+__all__ = ["Check", "Column", "ForeignKey", "Index", "Table", "define_collection", "note_differences", "quote"]
 
 _DESCRIPTION_CHARS_MAX: Final = 1000
 _KEY_COLUMNS_MAX: Final = 16
+_FOLDS_CASE: Final = re.compile(r"(?:LOWER|UPPER)\(")
 _ON_DELETE: Final[dict[str, OnDelete]] = {
     "NO ACTION": "restrict",
     "RESTRICT": "restrict",
@@ -33,6 +37,8 @@ class Column:
         schema: The JSON Schema of its values other than null, with their default. `type` is a list.
         kind: See `Operand`.
         generator: `now` or `uuid`, if that is its default.
+        differences: Why its values compare differently than in the source.
+        uniqueness: Why a unique index of it differs.
     """
 
     name: str
@@ -41,6 +47,8 @@ class Column:
     is_nullable: bool
     ignores_case: bool = False
     generator: str | None = None
+    differences: set[Difference] = field(default_factory=set[Difference])
+    uniqueness: UniqueDifference | None = None
 
 
 class Check(NamedTuple):
@@ -52,7 +60,7 @@ class Check(NamedTuple):
 
 
 class Index(NamedTuple):
-    """An ordered index, with its keys and its condition in SQL."""
+    """An ordered index, with its keys and its condition in SQL. `ignores_case` tells that of each key's collation."""
 
     name: str
     keys: list[str]
@@ -60,6 +68,7 @@ class Index(NamedTuple):
     where: str | None = None
     included: tuple[str, ...] = ()
     are_nulls_distinct: bool = True
+    ignores_case: tuple[bool, ...] = ()
 
 
 class ForeignKey(NamedTuple):
@@ -105,6 +114,16 @@ def quote(identifier: str) -> str:
     return '"' + identifier.replace('"', '""') + '"'
 
 
+def note_differences(tables: Iterable[Table], database: SourceDatabase) -> None:
+    """Name the columns whose values compare differently than in the source."""
+    database.notes += difference_notes(
+        (f"{table.name}.{column.name}", difference)
+        for table in tables
+        for column in table.columns.values()
+        for difference in column.differences
+    )
+
+
 def define_collection(table: Table, database: SourceDatabase) -> CollectionDefinition:
     """Translate a table, and tell `database` what differs. The primary keys of all tables must be settled."""
     columns = {table.attribute(name): column for name, column in table.columns.items()}
@@ -113,6 +132,8 @@ def define_collection(table: Table, database: SourceDatabase) -> CollectionDefin
             database.notes.append(f"{table.name}.{column.name} becomes {attribute}, because its name is reserved")
         if column.ignores_case:
             database.omissions.append(f"collation of {table.name}.{column.name}: comparisons are case-sensitive")
+    key_columns = [table.columns[name] for name in table.primary_key]
+    database.notes += unique_note(f"primary key of {table.name}", [column.uniqueness for column in key_columns])
     schema = SchemaDefinition(
         schema={
             "type": "object",
@@ -128,7 +149,7 @@ def define_collection(table: Table, database: SourceDatabase) -> CollectionDefin
     if len(table.comment) > _DESCRIPTION_CHARS_MAX:
         database.omissions.append(f"comment of {table.name} beyond {_DESCRIPTION_CHARS_MAX:,} characters")
     options = CollectionOptionsChange(description=table.comment[:_DESCRIPTION_CHARS_MAX] or None)
-    return CollectionDefinition("relational", options, schema, _indexes(table, database.omissions))
+    return CollectionDefinition("relational", options, schema, _indexes(table, database))
 
 
 def _property(column: Column) -> dict[str, Any]:
@@ -163,10 +184,12 @@ def _checks(table: Table, omissions: list[str]) -> dict[str, Any]:
     return checks
 
 
-def _indexes(table: Table, omissions: list[str]) -> list[IndexDefinition]:
+def _indexes(table: Table, database: SourceDatabase) -> list[IndexDefinition]:
     found: list[IndexDefinition] = []
-    operands = _operands(table, "")
-    for name, index in zip(valid_names([index.name for index in table.indexes]), table.indexes, strict=True):
+    indexes, operands, omissions = list(table.indexes), _operands(table, ""), database.omissions
+    if any(table.columns[name].ignores_case for name in table.primary_key):  # document keys are case-sensitive
+        indexes.append(Index("primary_key_case", list(map(quote, table.primary_key)), is_unique=True))
+    for name, index in zip(valid_names([index.name for index in indexes]), indexes, strict=True):
         what = f"{'unique ' if index.is_unique else ''}index {index.name} of {table.name}"
         try:
             definition = _index(name, index, table, operands)
@@ -177,21 +200,32 @@ def _indexes(table: Table, omissions: list[str]) -> list[IndexDefinition]:
             omissions.append(f"{what}: {twin.name} serves the same queries")
         else:
             found.append(definition)
+        if index.is_unique:
+            database.notes += unique_note(what, _unique_differences(index, definition, table, operands))
     return found
+
+
+def _unique_differences(
+    index: Index, definition: IndexDefinition, table: Table, operands: Mapping[str, Operand]
+) -> list[UniqueDifference | None]:
+    keys = [Translator(key, operands).operand() for key in index.keys]
+    found = [table.columns[name].uniqueness for name, operand in operands.items() if operand in keys]
+    folds_case = any(_FOLDS_CASE.search(aql) for aql in [*definition.fields, definition.where or ""])
+    return [*found, UniqueDifference.CASE if folds_case else None]
 
 
 def _index(name: str, index: Index, table: Table, operands: Mapping[str, Operand]) -> IndexDefinition:
     columns = {operand: table.columns[column] for column, operand in operands.items()}
     keys = [Translator(key, operands).operand() for key in index.keys]
     fields: list[str] = []
-    for key in keys:
+    for key, ignores_case in zip_longest(keys, index.ignores_case):
         column = columns.get(key)
         if key.is_literal:
             raise UntranslatableError
-        if column is None:
-            fields.append(key.aql)
-        elif column.ignores_case and index.is_unique:
-            fields.append(f"LOWER({key.aql})")
+        if index.is_unique and (ignores_case or (column is not None and column.ignores_case)):
+            fields.append(_expression(f"LOWER({key.aql})", key, index))
+        elif column is None:
+            fields.append(_expression(key.aql, key, index))
         elif _is_path(column.name):
             fields.append(table.attribute(column.name))
         else:  # only inside an expression can a name be quoted
@@ -206,6 +240,13 @@ def _index(name: str, index: Index, table: Table, operands: Mapping[str, Operand
         where=None if index.where is None else Translator(index.where, operands).predicate(),
         expressions=not set(fields) <= set(map(table.attribute, table.columns)),
     )
+
+
+def _expression(aql: str, key: Operand, index: Index) -> str:
+    """AQL's functions take null as an empty string, but NULLS NOT DISTINCT must tell the two apart."""
+    if index.is_unique and not index.are_nulls_distinct and key.nullable:
+        return f"({key.nullable[0]} == null ? null : {aql})"
+    return aql
 
 
 def _is_path(name: str) -> bool:

@@ -197,6 +197,8 @@ class Translator:
             return number
         # Such as a label of an enum. It can only be compared with a column that is stored as the same text.
         _require(operand.is_literal and operand.kind == "text" and name != "CITEXT")
+        if name == "BPCHAR":  # its padding does not count, and is not copied
+            return operand._replace(aql=f'{operand.aql[:-1].rstrip(" ")}"')
         return operand
 
     def _peek(self) -> str:
@@ -246,6 +248,8 @@ def _compare(first: Operand | _Condition, operator: str, second: Operand | _Cond
     _require(left.kind and right.kind == left.kind + ("[]" if operator.endswith("IN") else ""))
     _require(operator[0] not in "<>" or left.kind in _ORDERED)
     test, nullable = f"{left.aql} {operator} {right.aql}", dict.fromkeys([*left.nullable, *right.nullable])
+    if left.kind == "timestamptz" and operator[0] in "<>":  # Z would put a whole millisecond after its finer times
+        test = f'RTRIM({left.aql}, "Z") {operator} RTRIM({right.aql}, "Z")'
     return _Condition(
         " && ".join([*(f"{name} != null" for name in nullable), test]),
         " || ".join([*(f"{name} == null" for name in nullable), test]),

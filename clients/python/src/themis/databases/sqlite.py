@@ -19,13 +19,15 @@ from typing import Any, Final
 import msgspec
 
 from themis.databases import sqlite_catalog as catalog
+from themis.databases.differences import Difference, UniqueDifference
 from themis.databases.json_numbers import storable_json
-from themis.databases.relational import Column, Table, define_collection, quote
+from themis.databases.relational import Column, Table, define_collection, note_differences, quote
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable
 from themis.databases.sql_expressions import Translator, UntranslatableError, tokenize
-from themis.databases.timestamps import choose_digits
+from themis.databases.timestamps import choose_formats, fraction_text, note_format
 from themis.files.errors import FileError
 from themis.files.timestamps import with_digits
+from themis.formats import ValueFormats
 from themis.names import key_of
 from themis.primary_keys import join_key
 
@@ -35,6 +37,12 @@ _SHADOW_TABLE: Final = re.compile(r"(.*)_(?:content|segments|segdir|docsize|stat
 _JSON_TYPES: Final = {"integer": "integer", "real": "number", "text": "string", "blob": "string", "infinite": "string"}
 _AFFINITIES: Final = {"INT": "integer", "CHAR|CLOB|TEXT": "text", "REAL|FLOA|DOUB|DEC|NUM": "real"}
 _DECLARED: Final = {"BOOL(EAN)?$": "boolean", "DATETIME|TIMESTAMP": "timestamp", "JSONB?$": "json"}
+_DIFFERENCES: Final = (
+    ({"blob"}, Difference.BYTES),
+    ({"blob", "text"}, Difference.MIXED_TYPES),
+    ({"infinite"}, Difference.NOT_FINITE),
+)
+"""By the storage classes that cause them."""
 _IS_OF_TYPE: Final = {
     "boolean": "{0} IN (0, 1)",
     "timestamp": "typeof({0}) = 'text' AND timestamp_digits(CAST({0} AS BLOB)) <= 9",
@@ -58,7 +66,7 @@ class _Snapshot:
 
     def __init__(self, connection: sqlite3.Connection, label: str, options: SourceOptions) -> None:
         self._connection, self._options = connection, options
-        self._database = SourceDatabase(label)
+        self._database, self._formats = SourceDatabase(label), choose_formats(options.datetimes)
         self._conversions: dict[tuple[str, str], str] = {}
         """By table and column: a declared type, or `bytes` if some values have no JSON of their own."""
         self._precise: dict[str, None] = {}
@@ -78,13 +86,13 @@ class _Snapshot:
             catalog.add_checks(table, statements[name], database.omissions)
             catalog.add_indexes(table, self._connection, name)
             self._settle_primary_key(name, table)
-        digits = None
         if "timestamp" in self._conversions.values():
-            digits = choose_digits(database, self._options.datetimes, list(self._precise))
+            note_format(database, self._formats, list(self._precise))
+        note_differences(tables.values(), database)
         for name, table in tables.items():
             catalog.add_foreign_keys(tables, self._connection, name, database.omissions)
             definition, count = define_collection(table, database), self._value(f"SELECT count(*) FROM {quote(name)}")
-            database.tables.append(SourceTable(table.name, definition, partial(self._rows, name, table, digits), count))
+            database.tables.append(SourceTable(table.name, definition, partial(self._rows, name, table), count))
         return database
 
     def _list_tables(self) -> dict[str, str]:
@@ -123,10 +131,15 @@ class _Snapshot:
             column = table.columns[own] = _column(own, declared, classes - {"null"}, is_nullable=is_nullable)
             if classes & {"blob", "infinite"}:
                 self._conversions[name, own] = "bytes"
-            if "infinite" in classes or {"blob", "text"} <= classes:
-                self._database.notes.append(f"{table.name}.{own}: infinities become strings, and blobs base64 strings")
+            column.differences = {found for needed, found in _DIFFERENCES if needed <= classes}
+            if {"blob", "text"} <= classes:
+                column.uniqueness = UniqueDifference.MIXED_TYPES
+            if declared == "DATE" and classes <= {"text", "null"}:
+                column.differences.add(Difference.DATE)
             if own not in keys:  # a conversion could make two keys equal
                 self._apply_declared_type(name, column, declared)
+            elif any(re.match(pattern, declared) for pattern in _DECLARED):
+                column.differences.add(Difference.KEY_AS_STORED)
             if is_generated:
                 omissions.append(f"expression of the generated column {table.name}.{own}, whose values are copied")
             elif default is not None and default.upper() != "NULL":
@@ -146,8 +159,25 @@ class _Snapshot:
         self._conversions[name, column.name] = type_
         column.kind = "" if type_ == "json" else type_
         column.schema = {} if type_ == "json" else {"type": ["boolean" if type_ == "boolean" else "string"]}
-        if type_ == "timestamp" and self._exists(name, f"timestamp_digits(CAST({quoted} AS BLOB)) > 3"):
+        if type_ == "json":
+            column.differences.add(Difference.NESTED)
+            column.uniqueness = UniqueDifference.NESTED
+        elif type_ == "timestamp":
+            self._describe_timestamps(name, column)
+
+    def _describe_timestamps(self, name: str, column: Column) -> None:
+        quoted = quote(column.name)
+        has_zone = f"substr({quoted}, 17) GLOB '*[Z+-]*'"
+        found = f"max(timestamp_digits(CAST({quoted} AS BLOB))) > 3, max({has_zone}), min({has_zone})"
+        is_precise, has_any, has_all = self._connection.execute(f"SELECT {found} FROM {quote(name)}").fetchone()
+        if is_precise:
             self._precise[name] = None
+        if has_any:
+            column.kind = "timestamptz"
+        if not has_all:
+            column.differences.add(Difference.MIXED_ZONES if has_any else Difference.NO_ZONE)
+        elif is_precise and self._formats.lossless:
+            column.differences.add(Difference.MICROSECONDS)
 
     def _settle_primary_key(self, name: str, table: Table) -> None:
         columns = list(map(quote, table.primary_key))
@@ -166,11 +196,11 @@ class _Snapshot:
         is_valid = self._value(f"SELECT count(*) = count(DISTINCT document_key({values})) FROM {quote(name)}")
         table.settle_primary_key(self._database, has_valid_keys=is_valid)
 
-    def _rows(self, name: str, table: Table, digits: int | None) -> Rows:
+    def _rows(self, name: str, table: Table) -> Rows:
         by_type: dict[str, Callable[[Any], Any]] = {
             "bytes": _plain,
             "boolean": bool,
-            "timestamp": lambda text: text if digits is None else with_digits(text, digits),
+            "timestamp": partial(_timestamp, self._formats),
             "json": lambda value: storable_json(msgspec.Raw(str(value).strip().encode(errors="surrogateescape"))),
         }
         converters = [
@@ -223,6 +253,11 @@ def _plain(value: object) -> object:
     if isinstance(value, float) and math.isinf(value):
         return "Infinity" if value > 0 else "-Infinity"
     return base64.b64encode(value).decode() if isinstance(value, bytes) else value
+
+
+def _timestamp(formats: ValueFormats, text: str) -> str:
+    seconds, _, rest = (with_digits(text, 9) or text).partition(".")
+    return seconds + fraction_text(rest[:9], formats) + rest[9:]
 
 
 def _timestamp_digits(encoding: str, value: bytes | None) -> int | None:

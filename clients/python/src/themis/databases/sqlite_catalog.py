@@ -36,9 +36,9 @@ def add_checks(table: Table, statement: str, omissions: list[str]) -> None:
 
 def add_indexes(table: Table, connection: sqlite3.Connection, name: str) -> None:
     """Add the indexes and unique constraints."""
-    listed = """SELECT i.name, i."unique", m.sql FROM pragma_index_list(?) i
-        LEFT JOIN sqlite_master m ON m.name = i.name AND m.type = 'index' WHERE origin <> 'pk' ORDER BY i.name"""
-    for index, is_unique, statement in connection.execute(listed, [name]).fetchall():
+    listed = """SELECT i.name, i."unique", origin, m.sql FROM pragma_index_list(?) i
+        LEFT JOIN sqlite_master m ON m.name = i.name AND m.type = 'index' ORDER BY i.name"""
+    for index, is_unique, origin, statement in connection.execute(listed, [name]).fetchall():
         columns = connection.execute(
             "SELECT name, upper(coll) FROM pragma_index_xinfo(?) WHERE key", [index]
         ).fetchall()
@@ -52,6 +52,8 @@ def add_indexes(table: Table, connection: sqlite3.Connection, name: str) -> None
                 keys.append(quote(column))
             else:
                 keys.append(f"lower({quote(column)})" if collation == "NOCASE" else f"{column} COLLATE {collation}")
+        if origin == "pk" and keys == list(map(quote, table.primary_key)):  # it has no collation of its own
+            continue
         own_name = index if statement else "_".join([*(column for column, _ in columns), "key"])
         table.indexes.append(Index(own_name, keys, bool(is_unique), " ".join(tokens[end + 1 :]) or None))
 

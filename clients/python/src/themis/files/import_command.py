@@ -74,7 +74,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--datetimes",
         choices=get_args(DatetimeFormat),
-        help="format of timestamps, as in the SDKs (default: original; for a database, milliseconds if that is exact)",
+        help="format of timestamps, as in the SDKs (default: original; for a database, that of connect)",
     )
     parser.add_argument(
         "--edge",
