@@ -4385,6 +4385,14 @@ paths:
       x-themis-access: {role: public}
       x-themis-sdk: {by_hand: [health]}
       x-themis-errors: [$every, not_ready]
+      parameters:
+        - name: caught_up
+          in: query
+          description: |
+            Also require that the node has rejoined its cluster and caught up since it started; for rolling restarts. After the
+            first success this stays true, also if the cluster loses its quorum.
+          schema: {type: boolean, default: false}
+          example: true
       responses:
         '200':
           description: The node is ready.

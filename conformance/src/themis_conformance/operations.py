@@ -53,7 +53,7 @@ _ALL: Final = (
     Operation("getTopology", "GET", "/topology", ("after_epoch", "wait_ms")),
     Operation("getVersion", "GET", "/version"),
     Operation("getLive", "GET", "/health/live"),
-    Operation("getReady", "GET", "/health/ready"),
+    Operation("getReady", "GET", "/health/ready", ("caught_up",)),
     Operation("getMetrics", "GET", "/metrics"),
     Operation("getOpenapi", "GET", "/openapi.json"),
     Operation("adminTopology", "GET", "/api/admin/topology"),

@@ -282,12 +282,18 @@ def interface_addresses() -> list[str]:
     default = next((fields[0] for fields in _network_table("route") if fields[1] == "00000000"), "")
     found = []
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
-        for name in sorted((name for _, name in socket.if_nameindex()), key=lambda name: name != default):
+        for name in sorted(_interface_names(), key=lambda name: name != default):
             with suppress(OSError):  # no IPv4 address
                 ifreq = fcntl.ioctl(sock, _SIOCGIFADDR, struct.pack("256s", name.encode()[:15]))
                 found.append(socket.inet_ntoa(ifreq[20:24]))
     ipv6 = [fields[0] for fields in _network_table("if_inet6") if fields[3] == _GLOBAL_SCOPE]
     return found + [str(ipaddress.IPv6Address(int(digits, 16))) for digits in ipv6]
+
+
+def _interface_names() -> list[str]:
+    # `if_nameindex` opens a netlink socket, which systemd's RestrictAddressFamilies forbids.
+    listed = [fields[0].partition(":")[0] for fields in _network_table("dev")[2:]]
+    return listed or [name for _, name in socket.if_nameindex()]
 
 
 def _network_table(name: str) -> list[list[str]]:

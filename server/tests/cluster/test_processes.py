@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
 from pathlib import Path
 
+import pytest
+
 from server.tests.cluster.test_seeds import admin, get
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import SERVER, Fleet, Node, wait_for
 from themis import ThemisClient
 from themis_server.storage.directory import is_in_use
 from tools import ports
@@ -64,3 +67,42 @@ def test_a_node_gains_a_process_that_is_supervised_and_backed_up(fleet: Fleet, t
     wait_for(lambda: machine.output().count('"node.stopped"') == 2, "the orphans to stop", every_s=0.1)
     assert not is_in_use(machine.data)
     assert not is_in_use(machine.data / "process-2")
+
+
+@pytest.mark.full
+def test_processes_follow_new_ports_and_a_removed_one_blocks_no_start(fleet: Fleet, tmp_path: Path) -> None:
+    base = ports.block()
+    settings = {"shards.count": 2, "node.processes": 2, "peer.port": base + 1000, "http.port": base}
+    machine = fleet.node(settings=settings, environment={"TMPDIR": str(tmp_path)})
+    machine.port = base
+    machine.expected_errors |= {"node.dismissed"}
+
+    def restart(**changes: object) -> None:
+        assert machine.stop() == 0
+        machine.settings |= {name.replace("_", "."): value for name, value in changes.items()}
+        machine.spawn()
+        wait_for_event(machine, "machine.ready" if machine.settings["node.processes"] == 2 else "node.ready")
+
+    def is_caught_up() -> bool:
+        flags = [f"--set={name}={value}" for name, value in machine.settings.items()]
+        command = [str(SERVER), "health", "--caught-up", f"--data={machine.data}", *flags]
+        return subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+    machine.spawn()
+    wait_for_event(machine, "machine.ready")
+    leaders = lambda: {shard["leader"] for shard in get(machine, "/api/admin/shards").json()["items"]}  # noqa: E731
+    wait_for(lambda: leaders() == {"node-1", SECOND}, "a shard in each process", every_s=0.3)
+    with ThemisClient([machine.endpoint]) as db:
+        list(db.query("FOR n IN 0..49 INSERT {n} INTO things"))
+
+    restart(peer_port=base + 1010)
+    wait_for(is_caught_up, "both processes to rejoin", every_s=1)
+    assert numbers(machine) == list(range(50))
+
+    assert admin(machine, "remove-node", SECOND, "--wait").returncode == 0
+    restart()
+    assert [event["node"] for event in machine.events() if event["event"] == "process.removed"] == [SECOND]
+    wait_for(is_caught_up, "the remaining process", every_s=1)
+    restart(node_processes=1)
+    assert not (machine.data / "process-2").exists()
+    assert numbers(machine) == list(range(50))

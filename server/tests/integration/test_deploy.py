@@ -23,6 +23,7 @@ import yaml
 
 from server.tests.process import SERVER, wait_for
 from themis_server.config import Limits
+from themis_server.portability import interface_addresses
 from tools import ports
 
 DEPLOY = Path(__file__).parents[3] / "deploy"
@@ -125,6 +126,13 @@ def test_the_service_starts_without_any_settings_and_tells_systemd_how_it_is(tmp
         assert systemd.recv(100) == b"STOPPING=1"
 
     assert (place.at(HOME) / "data").is_dir()
+
+
+def test_the_addresses_for_a_certificate_are_found_without_a_netlink_socket(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert "AF_NETLINK" not in unit()["RestrictAddressFamilies"][0]
+    monkeypatch.delattr(socket, "if_nameindex")
+
+    assert "127.0.0.1" in interface_addresses()
 
 
 def test_the_service_has_time_to_stop_and_files_to_open() -> None:

@@ -65,7 +65,8 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule", "getSchemaChange",
-    "listDownsamplingRules", "listSchemaChanges", "search", "startSchemaChange",
+    "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule",
+    "getReady?caught_up", "getSchemaChange", "listDownsamplingRules", "listSchemaChanges",
+    "search", "startSchemaChange",
   ],
 };

@@ -105,11 +105,12 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A rolling update goes on once this passes.
           readinessProbe:
             {{- if gt (int .Values.processes) 1 }}
-            exec: {command: [themis-server, health, --ready]}
+            exec: {command: [themis-server, health, --caught-up]}
             {{- else }}
-            httpGet: {scheme: HTTPS, port: 8080, path: /health/ready}
+            httpGet: {scheme: HTTPS, port: 8080, path: "/health/ready?caught_up=true"}
             {{- end }}
             periodSeconds: 10
             timeoutSeconds: 10

@@ -7405,7 +7405,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         method="GET",
         path="/health/ready",
         path_params=(),
-        query_params=(),
+        query_params=(Param("caught_up", "boolean", default=False),),
         header_params=(Param("X-Request-Id", "string"),),
         request_media_types=(),
         request_body_required=False,

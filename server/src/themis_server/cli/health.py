@@ -13,6 +13,7 @@ from typing import Final
 from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_process_configs
 from themis_server.config import ConfigError, Http
+from themis_server.config.processes import is_removed
 from themis_server.security.pem import PemFile, TlsFilesError, load_pair
 
 __all__ = ["run"]
@@ -27,11 +28,15 @@ def run(arguments: argparse.Namespace) -> int:
         configs = load_process_configs(arguments)
     except ConfigError as problem:
         return _fail(str(problem))
-    return max(_probe(config.http, arguments) for config in configs)
+    return max(
+        (_probe(one.http, arguments) for one in configs if not is_removed(one.node.data_path)), default=_EXIT_FAILURE
+    )
 
 
 def _probe(config: Http, arguments: argparse.Namespace) -> int:
     path = "/health/ready" if arguments.ready else "/health/live"
+    if arguments.caught_up:
+        path = "/health/ready?caught_up=true"
     try:
         if not config.port:
             raise ConfigError(["http.port: is 0 (chosen at startup), so the port to probe is unknown"])
@@ -43,7 +48,7 @@ def _probe(config: Http, arguments: argparse.Namespace) -> int:
         finally:
             connection.close()
     except (ssl.SSLError, ConnectionResetError, BrokenPipeError) as error:
-        if not arguments.ready and _has_tls(config) and _is_tls_rejection(error):
+        if path == "/health/live" and _has_tls(config) and _is_tls_rejection(error):
             return print_text(
                 "the node is responding, but does not accept its own certificate as a client certificate\n"
             )

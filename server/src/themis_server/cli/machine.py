@@ -20,6 +20,7 @@ from themis_server.cli.sources import load_process_configs, overrides_of
 from themis_server.cli.supervisor import Supervisor
 from themis_server.config import Config, LoadedConfig
 from themis_server.config.addresses import format_host_port
+from themis_server.config.processes import is_removed
 from themis_server.observability import log
 from themis_server.security import certificates
 from themis_server.security.private_files import write_private
@@ -28,14 +29,14 @@ from themis_server.security.private_files import write_private
 def run(arguments: argparse.Namespace, loaded: LoadedConfig) -> int:
     """Run the processes until they have stopped, and return the exit code; raises `ConfigError`."""
     config = loaded.config
-    names = [one.node.id for one in load_process_configs(arguments)]
+    paths = {one.node.id: one.node.data_path for one in load_process_configs(arguments)}
     handler = log.configure(format=config.log.format, level=config.log.level)
     with _private_folder() as folder:
         shared = overrides_of(arguments) | _local_credentials(config, folder)
         if not config.peer.enabled and "shards.replicas" not in loaded.origins:
             shared["shards.replicas"] = "1"  # no other machine can join
         commands = {}
-        for number, name in enumerate(names, start=1):
+        for number, name in enumerate(paths, start=1):
             settings = shared if number == 1 else shared | _seeds_of_others(config)
             commands[name] = [
                 *(sys.executable, "-P", "-m", "themis_server", "start", f"--process={number}"),
@@ -43,7 +44,7 @@ def run(arguments: argparse.Namespace, loaded: LoadedConfig) -> int:
                 *(f"--set={setting}={value}" for setting, value in settings.items()),
             ]
         try:
-            return Supervisor(commands).run()
+            return Supervisor(commands, lambda name: is_removed(paths[name])).run()
         finally:
             handler.flush()
 

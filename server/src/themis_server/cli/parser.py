@@ -79,6 +79,8 @@ def _add_health(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -
     summary = "check whether the local node with this configuration is alive (for command-based health checks)"
     command = commands.add_parser("health", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     command.add_argument("--ready", action="store_true", help="check readiness to serve requests instead of liveness")
+    summary = "like --ready, and check that the node has rejoined its cluster and caught up since it started"
+    command.add_argument("--caught-up", action="store_true", help=summary)
     _add_source_flags(command)
     command.set_defaults(verb=health.run)
 

@@ -10,7 +10,7 @@ import asyncio
 import os
 import signal
 import socket
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -19,13 +19,17 @@ from themis_server.observability.log import get_logger
 
 _RESTART_FIRST_S: Final = 0.5
 _RESTART_MAX_S: Final = 30.0
+_REMOVED_CHECK_S: Final = 5.0
 _log = get_logger(__name__)
 
 
 class Supervisor:
-    """Starts, restarts and stops processes, given their commands by name."""
+    """Starts, restarts and stops processes, given their commands by name. None is started while it `is_removed`."""
 
-    def __init__(self, commands: Mapping[str, Sequence[str]]) -> None:
+    def __init__(
+        self, commands: Mapping[str, Sequence[str]], is_removed: Callable[[str], bool] = lambda _: False
+    ) -> None:
+        self._is_removed = is_removed
         self._commands = commands
         self._running: dict[str, asyncio.subprocess.Process] = {}
         self._serving: set[str] = set()
@@ -66,8 +70,13 @@ class Supervisor:
     async def _keep_running(self, name: str) -> None:
         loop, pause_s = asyncio.get_running_loop(), _RESTART_FIRST_S
         while not self._stopping.is_set():
+            if self._is_removed(name):
+                await self._leave_out(name)
+                continue
             began_s = loop.time()
             code = await self._run_once(name)
+            if self._is_removed(name):
+                continue
             if self._stopping.is_set():
                 self._has_failed |= code not in (0, -signal.SIGTERM)
             elif name in self._never_ready:
@@ -78,9 +87,18 @@ class Supervisor:
                 if loop.time() - began_s > _RESTART_MAX_S:
                     pause_s = _RESTART_FIRST_S
                 _log.error("process.exited", node=name, exit_code=code, restart_in_s=pause_s)
-                with suppress(TimeoutError):
-                    await asyncio.wait_for(self._stopping.wait(), pause_s)
+                await self._pause(pause_s)
                 pause_s = min(2 * pause_s, _RESTART_MAX_S)
+
+    async def _leave_out(self, name: str) -> None:
+        _log.warning("process.removed", node=name, why="lower node.processes, or delete its directory to add it again")
+        self._stop_waiting_for(name)
+        while self._is_removed(name) and not self._stopping.is_set():
+            await self._pause(_REMOVED_CHECK_S)
+
+    async def _pause(self, pause_s: float) -> None:
+        with suppress(TimeoutError):
+            await asyncio.wait_for(self._stopping.wait(), pause_s)
 
     async def _run_once(self, name: str) -> int:
         ours, theirs = socket.socketpair()
@@ -109,13 +127,13 @@ class Supervisor:
             while state := await asyncio.wait_for(reader.readline(), timeout_s):
                 if state == b"READY=1\n":
                     timeout_s = systemd.watchdog_timeout_s()
-                    self._on_ready(name)
+                    self._serving.add(name)
+                    self._stop_waiting_for(name)
         except TimeoutError:
             _log.error("process.unresponsive", node=name, silent_s=timeout_s)
             self._signal(name, signal.SIGKILL)
 
-    def _on_ready(self, name: str) -> None:
-        self._serving.add(name)
+    def _stop_waiting_for(self, name: str) -> None:
         if self._never_ready == {name}:
             _log.info("machine.ready", processes=len(self._commands))
             systemd.notify("READY=1")

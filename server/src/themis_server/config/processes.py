@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Final
 from urllib.parse import urlsplit
 
 from themis_server.config.addresses import format_host_port, parse_host_port
@@ -14,6 +15,8 @@ from themis_server.config.errors import ConfigError
 from themis_server.config.memory import BUDGET, BUDGET_BYTES_MIN
 from themis_server.config.sections import NAME_PATTERN, Config
 from themis_server.ids import PROCESS_LABEL, machine_of, process_label, process_name
+
+REMOVED_MARKER: Final = "removed"
 
 
 def process_settings(config: Config, number: int, machine_bytes: int) -> dict[str, str]:
@@ -49,6 +52,11 @@ def stored_processes(data_path: Path) -> list[int]:
     """Return the numbers of the further processes that have data in a directory."""
     labels = (PROCESS_LABEL.fullmatch(path.parent.name) for path in data_path.glob("process-*/node.json"))
     return sorted(int(label[1]) for label in labels if label)
+
+
+def is_removed(data_path: Path) -> bool:
+    """Return whether this is the directory of a further process that its cluster has removed."""
+    return (data_path / REMOVED_MARKER).exists()
 
 
 def check_processes(config: Config) -> list[str]:

@@ -5,7 +5,7 @@ does, it sends its address to every member it can reach, and they dial it there.
 its data directory have already authenticated it.
 
 If all nodes moved, no address in the topology works; the announcement therefore also goes to the seeds
-(`cluster.seeds` or `cluster.join`), if any are configured.
+(`cluster.seeds` or `cluster.join`), if any are configured. A member that has moved too responds with its own address.
 """
 
 from __future__ import annotations
@@ -22,7 +22,9 @@ from themis_server.metadata.topology import Node, TopologyView
 from themis_server.peer import Handler, Identity
 
 METHOD: Final = "cluster.moved"
-"""The payload is the new HOST:PORT of the caller's peer port."""
+"""The payload is the new HOST:PORT of the caller's peer port, and the response `NODE_ID HOST:PORT` of the callee
+(empty before release 0.7).
+"""
 _EVERY_S: Final = 1.0
 
 
@@ -32,7 +34,6 @@ class AddressAnnouncer:
     Args:
         me: Returns this node's desired topology entry.
         view: This node's view of the topology.
-        has_leader: Returns whether this node hears from a metadata leader.
         seeds: HOST:PORT of peer ports that may belong to members.
         call: Calls a peer method; raises a `ThemisServerError`.
         redial: Dials a member at a new address; raises `ValueError` if the address is invalid.
@@ -44,14 +45,12 @@ class AddressAnnouncer:
         self,
         me: Callable[[], Node],
         view: TopologyView,
-        has_leader: Callable[[], bool],
         seeds: Iterable[str],
         call: Callable[[Node, str, bytes], Awaitable[bytes]],
         redial: Callable[[str, str], None],
     ) -> None:
         self._me = me
         self._view = view
-        self._has_leader = has_leader
         self._seeds = tuple(seeds)
         self._call = call
         self._redial = redial
@@ -64,10 +63,13 @@ class AddressAnnouncer:
             await asyncio.sleep(_EVERY_S)
 
     async def announce(self) -> None:
-        """Announce this node's address if the topology has another one and no metadata leader is known."""
+        """Announce this node's address if the topology has another one.
+
+        Hearing from a metadata leader is no reason to stop: the leader may have moved too, and get no responses.
+        """
         me, topology = self._me(), self._view.current
         entry = topology.node(me.node_id)
-        if self._has_leader() or entry is None or entry.peer == me.peer:
+        if entry is None or entry.peer == me.peer:
             return
         members = [node for node in topology.nodes if node.node_id != me.node_id]
         # A seed's identity is unknown, so accept any member at that address.
@@ -75,8 +77,10 @@ class AddressAnnouncer:
         await asyncio.gather(*(self._announce_to(node, me.peer) for node in (*members, *seeds)))
 
     async def _announce_to(self, node: Node, address: str) -> None:
-        with suppress(ThemisServerError):
-            await self._call(node, METHOD, address.encode())
+        with suppress(ThemisServerError, ValueError):  # the next announcement asks again
+            if response := await self._call(node, METHOD, address.encode()):
+                node_id, _, peer = response.decode().partition(" ")
+                self._redial(node_id, peer)
 
     async def _handle_announcement(self, caller: Identity, payload: bytes) -> bytes:
         try:
@@ -85,4 +89,5 @@ class AddressAnnouncer:
             raise ThemisServerError(
                 ErrorCode.BAD_REQUEST, f"invalid peer address from {caller.node_id}: {error}"
             ) from error
-        return b""
+        me = self._me()
+        return f"{me.node_id} {me.peer}".encode()

@@ -197,7 +197,7 @@ def make_plan(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Co
     Raises:
         RecoveryRefused: the surveys contradict each other or `lost`, a group has no copy, or no recovery is needed.
     """
-    _check_surveys(surveys, lost)
+    _check_surveys(surveys)
     embedded = any(survey.topology.metadata for survey in surveys)
     metadata = _SurvivingReplicas(GROUP, surveys) if embedded else None
     if metadata is not None and metadata.best is None:
@@ -209,6 +209,7 @@ def make_plan(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Co
         base = metadata.best[0].topology
     else:
         base = max((survey.topology for survey in surveys), key=lambda topology: topology.epoch)
+    lost = _without_successors(base, surveys, lost, metadata_lost=metadata_lost)
     _check_members(base, surveys, lost, metadata_lost=metadata_lost)
 
     planner = _Planner(base, surveys)
@@ -383,7 +384,7 @@ class _Planner:
         return self._names.get(raft_id, f"a removed node ({raft_id:016x})")
 
 
-def _check_surveys(surveys: Sequence[Survey], lost: Collection[str]) -> None:
+def _check_surveys(surveys: Sequence[Survey]) -> None:
     if not surveys:
         raise RecoveryRefused("a plan needs a survey of each survivor")
     clusters = sorted({survey.cluster for survey in surveys} | {survey.topology.cluster for survey in surveys})
@@ -392,8 +393,16 @@ def _check_surveys(surveys: Sequence[Survey], lost: Collection[str]) -> None:
     for node_id, times in Counter(survey.node_id for survey in surveys).items():
         if times > 1:
             raise RecoveryRefused(f"there are {times} surveys of {node_id}")
-        if node_id in lost:
-            raise RecoveryRefused(f"{node_id} is listed as lost, but there is a survey of it")
+
+
+def _without_successors(
+    base: Topology, surveys: Sequence[Survey], lost: Collection[str], *, metadata_lost: bool
+) -> set[str]:
+    """Return `lost` without the nodes that were removed, and have rejoined under their names on empty directories."""
+    surveyed = sorted(survey.node_id for survey in surveys if survey.node_id in lost)
+    if surveyed and (metadata_lost or len(surveyed) > len(base.removed)):
+        raise RecoveryRefused(f"{surveyed[0]} is listed as lost, but there is a survey of it")
+    return set(lost) - set(surveyed)
 
 
 def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[str], *, metadata_lost: bool) -> None:
@@ -414,12 +423,13 @@ def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[s
         if still:
             raise RecoveryRefused(
                 f"the metadata is not lost, and still lists {', '.join(still)}: start the survivors, remove the lost "
-                "nodes with `themis-admin remove-node --force`, stop the survivors, and survey them again"
+                "nodes with `themis-admin remove-node --force`, stop the survivors, and survey them again. If they "
+                "were removed, and have rejoined on empty directories, stop and survey them too"
             )
         behind = sorted(
             survey.node_id
             for survey in surveys
-            if any(node.node_id in lost or base.node(node.node_id) is None for node in survey.topology.nodes)
+            if any(node.instance in base.removed or base.node(node.node_id) is None for node in survey.topology.nodes)
         )
         if behind:
             raise RecoveryRefused(

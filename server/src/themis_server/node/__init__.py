@@ -17,6 +17,8 @@ not depend on how they work.
     peer_port            the peer port and its authorization
     enrollment           how a new node gets its cluster: by `join`, or by `founding` it on request
     membership           detects removal from the cluster, and split brain
+    removed_processes    marks the directories of a machine's removed processes
+    catch_up             whether the node has rejoined its cluster since it started
     metadata_service     topology, catalog, registration and the placement controller
     external_store       the metadata in etcd
     rollback_guard       compares etcd with what the other nodes have seen

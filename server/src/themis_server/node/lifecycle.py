@@ -16,7 +16,6 @@ from typing import Final
 from themis_server import __version__
 from themis_server.admin.cluster import ClusterOperations
 from themis_server.admin.join_tokens import JoinTokens
-from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.admission.probes import LoopProbe
 from themis_server.api.edge import PROBES, Edge
 from themis_server.clock import SystemClock
@@ -341,17 +340,7 @@ class Node:
             local=self._stores.local,
             is_empty=lambda: not self._catalog.by_id,
         )
-        self._status = StatusService(
-            config.node.id,
-            self._me,
-            epoch=lambda: self._view.epoch,
-            groups=self._replication.group_statuses,
-            view=lambda group: thread.views.get(group),
-            transfer=self._replication.transfer_leader,
-            disk_free_bytes=lambda: self._stores.space.free_bytes,
-            clock=clock,
-            metadata_seen=MetadataSeen if self._etcd is None else self._etcd.seen,
-        )
+        self._status = self._reporter.status_service(self._view, clock, self._etcd)
         self._replication.serve_replicas()
         self._replication.topology = lambda: self._view.current
         if self._port is not None:
@@ -460,6 +449,7 @@ class Node:
                 coordinator=lambda: self._metadata.controller_id,
                 metadata=self._metadata.state,
                 why_not_ready=lambda: self._unready() or self._repair.why_not_ready(),
+                why_not_caught_up=self._metadata.catch_up(self._replication.thread).problem,
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,

@@ -30,9 +30,12 @@ from themis_server.metadata.store import Compacted, MetadataStore
 from themis_server.metadata.topology import Node, NodeReport, Topology, TopologyView
 from themis_server.metadata.topology_gossip import TopologyGossip
 from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.node.catch_up import CatchUp
+from themis_server.node.removed_processes import mark_removed
 from themis_server.node.tasks import cancel_all, run_forever
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
+from themis_server.replication.thread import DriverThread
 
 _RETRY_S: Final = 0.5
 _log = get_logger(__name__)
@@ -83,6 +86,7 @@ class MetadataService:
     ) -> None:
         """Connect the components; call `start` once the topology is loaded."""
         self._config = config
+        self._clock = clock
         self._store = store
         self._view = view
         self._callbacks = callbacks
@@ -120,7 +124,7 @@ class MetadataService:
             callbacks.dial,
         )
         self._announcer = AddressAnnouncer(
-            callbacks.me, view, callbacks.metadata_has_leader, config.cluster.contacts, callbacks.call, callbacks.redial
+            callbacks.me, view, config.cluster.contacts, callbacks.call, callbacks.redial
         )
         self.handlers: Mapping[str, Handler] = {**self._gossip.handlers, **self._announcer.handlers}
         """The peer methods."""
@@ -142,8 +146,22 @@ class MetadataService:
             reason = "the metadata has no leader: too few of its voters are reachable"
         return MetadataState(self._config.metadata.store, reason or None)
 
+    def catch_up(self, thread: DriverThread) -> CatchUp:
+        """Build the check whether this node has rejoined its cluster."""
+        return CatchUp(
+            self._config.node.id,
+            self._view,
+            self._clock,
+            views=lambda: thread.views,
+            refresh=thread.refresh,
+            is_down=lambda node_id: self.nodes.health(node_id) == "down",
+            metadata_problem=lambda: (
+                self.state().unwritable_reason if self.nodes.loaded else "it is reading the metadata"
+            ),
+        )
+
     async def rediscover(self) -> None:
-        """Announce this node's address and request a newer topology, if it has no contact with a metadata leader."""
+        """Announce this node's address if it is new, and request a newer topology if no metadata leader is known."""
         await self._announcer.announce()
         await self._gossip.pull()
 
@@ -177,6 +195,7 @@ class MetadataService:
     async def stop(self) -> None:
         """Cancel all tasks."""
         await cancel_all(self._tasks)
+        mark_removed(self._config.node.data_path, self._view.current)  # a removal that came just before the stop
 
     def _spawn(self, name: str, work: Callable[[], Awaitable[None]]) -> None:
         self._tasks.append(asyncio.create_task(run_forever(name, work), name=name))
@@ -193,6 +212,7 @@ class MetadataService:
         while True:
             self._reports_changed.clear()
             topology = self._view.current
+            mark_removed(self._config.node.data_path, topology)
             try:
                 await self._callbacks.reconcile(topology)
             except ThemisServerError as error:

@@ -11,6 +11,7 @@ from themis_server.node import first_start
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.local_values import DiskMetadataCache
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
+from themis_server.node.removed_processes import mark_removed
 from themis_server.node.replica_manager import GroupFactory
 from themis_server.peer.listener import check_address
 from themis_server.replication import offline
@@ -35,6 +36,7 @@ def check_start(config: Config, identity: Identity, databases: Databases, keys: 
         PeerPort(config, authorizer)
         check_address(config.peer.host, config.peer.port)
     if seen is not None:
+        mark_removed(config.node.data_path, seen)
         _check_membership(config, identity, seen)
     factory = GroupFactory(log, databases.state, me, config.raft)
     if seen is None or len(seen.nodes) > 1 or file_swap.is_marked_damaged(databases.state.path):

@@ -5,7 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from themis_server import __version__
-from themis_server.metadata.topology import NodeReport
+from themis_server.admin.node_status import MetadataSeen, StatusService
+from themis_server.clock import Clock
+from themis_server.metadata.topology import NodeReport, TopologyView
+from themis_server.node.external_store import EtcdService
 from themis_server.node.group_stats import GroupStatsCollector
 from themis_server.node.health import HealthMonitor
 from themis_server.node.repair import RepairComponents
@@ -24,6 +27,20 @@ class NodeReporter:
     health: HealthMonitor
     group_stats: GroupStatsCollector
     repair: RepairComponents
+
+    def status_service(self, topology: TopologyView, clock: Clock, etcd: EtcdService | None) -> StatusService:
+        """Build what answers the status requests of operators, which ask for more than the report has."""
+        return StatusService(
+            self.stores.identity.node_id,
+            self.stores.identity.raft_id,
+            epoch=lambda: topology.epoch,
+            groups=self.replication.group_statuses,
+            view=lambda group: self.replication.thread.views.get(group),
+            transfer=self.replication.transfer_leader,
+            disk_free_bytes=lambda: self.stores.space.free_bytes,
+            clock=clock,
+            metadata_seen=MetadataSeen if etcd is None else etcd.seen,
+        )
 
     def report(self, metadata_rejection: str | None) -> NodeReport:
         """Return the current report; `metadata_rejection` is why the node refuses the stored topology, if it does."""

@@ -2,7 +2,7 @@
 
 A larger cluster can roll back as long as one node still runs the previous release. A single node has no such fallback,
 so its first start on a new release creates `before-RELEASE/` in the data directory: a complete data directory made of
-hard links to the database files. It takes no space at first, and grows as those files are rewritten.
+hard links to the database files. It takes little space at first, and grows as those files are rewritten.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from themis_server.storage.engine import EngineError
 
 _PARTIAL = "before.partial"
 _IDENTITY = "node.json"
+_KEPT_FILES = ("tls", "first-login", "audit")
 _log = get_logger(__name__)
 
 
@@ -63,10 +64,26 @@ def _write_checkpoint(stores: Stores, data_path: Path, checkpoint: Path) -> None
     _sync(partial / _IDENTITY)
     if (keyring := stores.keyring) is not None:
         write_private(partial / keyring.path.name, keyring.path.read_bytes())
+    _keep_files(data_path, partial)
     _sync(partial)
     remove_checkpoints(data_path)
     partial.rename(checkpoint)
     _sync(data_path)
+
+
+def _keep_files(data_path: Path, partial: Path) -> None:
+    """Copy what cannot be rebuilt from the databases: the CA that clients trust, and the audit log."""
+    for name in _KEPT_FILES:
+        source, target = data_path / name, partial / name
+        if source.is_dir():
+            shutil.copytree(source, target)
+            for file in target.iterdir():
+                _sync(file)
+        elif source.exists():
+            shutil.copy(source, target)
+        else:
+            continue
+        _sync(target)
 
 
 def remove_checkpoints(data_path: Path) -> None:

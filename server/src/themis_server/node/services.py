@@ -167,6 +167,7 @@ class Components:
     coordinator: Callable[[], str | None]
     metadata: Callable[[], MetadataState]
     why_not_ready: Callable[[], str | None]
+    why_not_caught_up: Callable[[], Awaitable[str | None]]
     instruments: Instruments
     monitors: Monitors
     state: StateDatabase
@@ -351,7 +352,13 @@ def build_services(components: Components) -> Services:
         ),
         schemas := SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         build_schema_changes(components, gateway, changes, search_status.of, indexes, schemas),
-        SystemHandlers(components.topology, components.standing, components.why_not_ready, components.instruments),
+        SystemHandlers(
+            components.topology,
+            components.standing,
+            components.why_not_ready,
+            components.instruments,
+            components.why_not_caught_up,
+        ),
         admin,
         aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
         DetachedQueryHandlers(detached_queries, aql.parser),

@@ -71,6 +71,8 @@ class Authority(NamedTuple):
     file: Path
     data_keys: DataKeys | None = None
     """Those of an encrypted node. They encrypt the CA's key, and the keys and certificates that it issues."""
+    also_trusted: tuple[x509.Certificate, ...] = ()
+    """The other CAs in `file`, during a rotation. Each copy of the CA includes them."""
 
 
 class CertificateFiles(NamedTuple):
@@ -129,7 +131,7 @@ def load_ca(directory: Path, data_keys: DataKeys | None = None) -> Authority:
     try:
         if key_file.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
             raise CertificateError(f"{key_file} can be read by other users; make it `chmod 600` (or a new authority)")
-        certificate = x509.load_pem_x509_certificate(read_normalized(file))
+        trusted = x509.load_pem_x509_certificates(read_normalized(file))
         key = serialization.load_pem_private_key(read_normalized(key_file, data_keys), password=None)
     except OSError as error:
         raise CertificateError(
@@ -137,12 +139,14 @@ def load_ca(directory: Path, data_keys: DataKeys | None = None) -> Authority:
         ) from error
     except (ValueError, TypeError) as error:
         raise CertificateError(f"{directory} has a certificate authority that cannot be read") from error
-    organizations = certificate.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME)
-    if not isinstance(key, ec.EllipticCurvePrivateKey) or key.public_key() != certificate.public_key():
+    certificate = next((one for one in trusted if one.public_key() == key.public_key()), None)
+    if not isinstance(key, ec.EllipticCurvePrivateKey) or certificate is None:
         raise CertificateError(f"{key_file} is not the key of {file}")
+    organizations = certificate.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME)
     if len(organizations) != 1:
         raise CertificateError(f"{file} does not name a cluster")
-    return Authority(str(organizations[0].value), certificate, key, file, data_keys)
+    others = tuple([one for one in trusted if one != certificate])
+    return Authority(str(organizations[0].value), certificate, key, file, data_keys, others)
 
 
 def issue_node(
@@ -248,8 +252,8 @@ def _issue(
     for file in issued[:2]:
         if file.exists() or file.name in (_CA_FILE, _CA_KEY_FILE):
             raise CertificateError(f"{file} already exists; it is not overwritten")
-    ca_pem = _certificate_pem(authority.certificate)
-    if issued.ca.exists() and read_normalized(issued.ca) != ca_pem:
+    ca_pems = [_certificate_pem(one) for one in (authority.certificate, *authority.also_trusted)]
+    if issued.ca.exists() and not all(pem in read_normalized(issued.ca) for pem in ca_pems):
         raise CertificateError(f"{issued.ca} is another certificate authority; it is not overwritten")
     key = ec.generate_private_key(ec.SECP256R1())
     names: list[x509.GeneralName] = [x509.UniformResourceIdentifier(holder.uri), *map(_host, hosts)]
@@ -282,7 +286,7 @@ def _issue(
     _write(issued.key, _key_pem(key), authority.data_keys, private=True)
     _write(issued.certificate, _certificate_pem(certificate), authority.data_keys)
     if not issued.ca.exists():
-        _write(issued.ca, ca_pem)
+        _write(issued.ca, b"".join(ca_pems))
     return issued
 
 

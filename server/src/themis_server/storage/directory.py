@@ -192,9 +192,14 @@ def is_in_use(path: Path) -> bool:
     return False
 
 
+def read_identity(path: Path) -> Identity:
+    """Return the identity of a data directory, which may be in use; raises `DataDirectoryError` if it is none."""
+    return _read(path / _IDENTITY)
+
+
 def is_encrypted(path: Path) -> bool:
     """Whether a data directory, which may be in use, is encrypted; raises `DataDirectoryError` if it is none."""
-    return _read(path / _IDENTITY).format == ENCRYPTED_FORMAT
+    return read_identity(path).format == ENCRYPTED_FORMAT
 
 
 def _read(file: Path) -> Identity:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Any
 
 import pytest
@@ -35,7 +37,11 @@ class ClusterApi:
         tokens = JoinTokens(FakeStore(), self.cluster.clock)  # type: ignore[arg-type]  # watches are not needed
         self.cluster_handlers = ClusterHandlers("node-1", "themis", self.cluster.operations, tokens, strict_json=True)
         self.system_handlers = SystemHandlers(
-            self.cluster.view, self.cluster.standing, lambda: None, Instruments("0.2.0")
+            self.cluster.view,
+            self.cluster.standing,
+            lambda: None,
+            Instruments("0.2.0"),
+            partial(asyncio.sleep, 0, "it lags"),
         )
         self.handlers = {**self.cluster_handlers.handlers(), **self.system_handlers.handlers()}
 
@@ -307,3 +313,11 @@ async def test_the_tag_moves_with_leaders_and_health(
 
     again = await served.raw("getTopology", **{"If-None-Match": tag})
     assert (again.status, served.cluster.view.epoch) == (200, 42), "and the epoch does not"
+
+
+async def test_readiness_waits_for_catching_up_only_if_asked() -> None:
+    served = ClusterApi()
+
+    assert (await served.request("getReady"))["status"] == "ok"
+    assert (await served.request("getReady", query="caught_up=false"))["status"] == "ok"
+    assert (await served.expect_error(ErrorCode.NOT_READY, "getReady", query="caught_up=true")).detail == "it lags"

@@ -1,4 +1,4 @@
-"""A node with a new address announces it until it hears from a metadata leader."""
+"""A node with a new address announces it until the topology has it."""
 
 from __future__ import annotations
 
@@ -19,21 +19,21 @@ CALLER = Identity("themis", "node-9", 9, "0" * 32, 7, "0.2.0")
 class MovedNode:
     """Node 3 of three, recording its announcements."""
 
-    def __init__(self, *, moved: bool = True, led: bool = False, seeds: tuple[str, ...] = ()) -> None:
+    def __init__(self, *, moved: bool = True, seeds: tuple[str, ...] = ()) -> None:
         first = topologies.initial(node(1), 1, 1, replicas=3)
         known = replace(first, nodes=(node(1), node(2), node(3)))
         self.told: list[tuple[str, str, str, bytes]] = []
         self.found: list[tuple[str, str]] = []
         me = replace(node(3), peer=HERE) if moved else node(3)
         self.moving = AddressAnnouncer(
-            lambda: me, TopologyView(known), lambda: led, seeds, self._ask, lambda who, at: self._find(who, at)
+            lambda: me, TopologyView(known), seeds, self._ask, lambda who, at: self._find(who, at)
         )
 
     async def _ask(self, to: Node, method: str, payload: bytes) -> bytes:
         self.told.append((to.node_id, to.peer, method, payload))
         if to.node_id == node(1).node_id:
             raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, "it has moved, too")
-        return b""
+        return b"" if to.node_id else b"n001 10.0.0.7:9080"
 
     def _find(self, who: str, at: str) -> None:
         if ":" not in at:
@@ -51,10 +51,12 @@ async def test_the_address_is_announced_to_all_members_and_seeds() -> None:
         (node(2).node_id, node(2).peer, METHOD, HERE.encode()),
         ("", "db1:9080", METHOD, HERE.encode()),
     ]
+    assert returned.found == [("n001", "10.0.0.7:9080")]
 
 
-@pytest.mark.parametrize("returned", [MovedNode(moved=False), MovedNode(led=True)], ids=["where it was", "heard"])
-async def test_nothing_is_announced_if_the_address_is_current_or_a_leader_is_known(returned: MovedNode) -> None:
+async def test_nothing_is_announced_if_the_address_is_current() -> None:
+    returned = MovedNode(moved=False)
+
     await returned.moving.announce()
 
     assert returned.told == []
@@ -63,7 +65,7 @@ async def test_nothing_is_announced_if_the_address_is_current_or_a_leader_is_kno
 async def test_only_the_caller_is_redialed_at_the_announced_address() -> None:
     member = MovedNode()
 
-    assert await member.moving.handlers[METHOD](CALLER, HERE.encode()) == b""
+    assert await member.moving.handlers[METHOD](CALLER, HERE.encode()) == f"n003 {HERE}".encode()
 
     assert member.found == [("node-9", HERE)]
     for nonsense in (b"nowhere", b"\xff"):

@@ -231,6 +231,33 @@ def test_lost_nodes_must_be_removed_first_if_the_metadata_survives(embedded: boo
         assert by_name(plan)["metadata"].action == "kept"
 
 
+def test_lost_nodes_that_rejoined_under_their_names_take_part_as_survivors() -> None:
+    before = topology([("n001", "n004", "n005")])
+    successors = [
+        msgspec.structs.replace(one, raft_id=one.raft_id + 10, instance=f"new-{one.node_id}")
+        for one in before.nodes[3:]
+    ]
+    after = msgspec.structs.replace(
+        topology([("n001",)], epoch=48),
+        nodes=(*before.nodes[:3], *successors),
+        removed=tuple(one.instance for one in before.nodes[3:]),
+    )
+    metadata, lost = copy(0, config(*ALL[:3])), {"n004", "n005"}
+    surveys = [survey(after, "n001", metadata, copy(1, config("n001", *lost)))]
+    surveys += [survey(after, name, metadata) for name in ALL[1:]]
+
+    plan = make_plan(surveys, lost)
+
+    assert (plan.lost, [one.node_id for one in plan.survivors]) == ((), list(ALL))
+    assert by_name(plan)["shard_001"].node == "n001"
+    with pytest.raises(RecoveryRefused, match="have rejoined on empty directories, stop and survey them too"):
+        make_plan(surveys[:3], lost)
+    with pytest.raises(RecoveryRefused, match="n003 has not seen yet"):
+        make_plan([*surveys[:2], survey(before, "n003", metadata), *surveys[3:]], lost)
+    with pytest.raises(RecoveryRefused, match="n003 is listed as lost, but there is a survey"):
+        make_plan(surveys, {"n003", *lost})
+
+
 def test_inconsistent_inputs_are_rejected_with_the_reason() -> None:
     known = topology([ALL])
     copies = (copy(0, config(*ALL)), copy(1, config(*ALL)))

@@ -66,6 +66,20 @@ def test_the_checkpoint_is_a_data_directory_without_later_writes(stores: Stores)
     again.close(Instruments(__version__))
 
 
+@pytest.mark.parametrize("name", ["tls/ca.pem", "tls/ca-key.pem", "first-login", "audit/logins-00000001.jsonl"])
+def test_the_checkpoint_has_the_credentials_and_the_audit_log_of_its_time(stores: Stores, name: str) -> None:
+    file = stores.directory.path / name
+    file.parent.mkdir(exist_ok=True)
+    file.touch(mode=0o600)
+    file.write_text("before")
+
+    rollback_checkpoint.checkpoint_before_upgrade(stores, ALONE)
+
+    file.write_text("since")
+    (home,) = kept(stores)
+    assert ((home / name).read_text(), (home / name).stat().st_mode & 0o777) == ("before", 0o600)
+
+
 @pytest.mark.parametrize(
     "seen",
     [None, replace(ALONE, release=__version__), replace(ALONE, nodes=(node(1), node(2)))],

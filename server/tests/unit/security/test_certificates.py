@@ -171,3 +171,14 @@ def test_expiry_is_announced_a_month_before() -> None:
     assert expiry_warning("node-1", 31 * DAY_MS, 0) is None
     assert "node-1 expires in 29 days" in str(expiry_warning("node-1", 30 * DAY_MS - 1, 0))
     assert "node-1 has expired" in str(expiry_warning("node-1", 5, 5))
+
+
+@pytest.mark.parametrize("signer", ["old", "new"])
+def test_a_bundle_of_two_authorities_signs_with_its_key_and_is_copied_whole(tmp_path: Path, signer: str) -> None:
+    both = {name: make_ca(tmp_path / name, "shop", now=NOW) for name in ("old", "new")}
+    both[signer].file.write_bytes(b"".join(one.file.read_bytes() for one in both.values()))
+
+    issued = issue_node(load_ca(tmp_path / signer), "db", (), tmp_path / "db", now=NOW)
+
+    x509.load_pem_x509_certificate(issued.certificate.read_bytes()).verify_directly_issued_by(both[signer].certificate)
+    assert set(x509.load_pem_x509_certificates(issued.ca.read_bytes())) == {one.certificate for one in both.values()}

@@ -200,6 +200,7 @@ ADDITIONS: Final = {
         "commitSchemaChange",
         "createDownsamplingRule",
         "dropDownsamplingRule",
+        "getReady?caught_up",
         "getSchemaChange",
         "listDownsamplingRules",
         "listSchemaChanges",

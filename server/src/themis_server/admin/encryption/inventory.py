@@ -22,7 +22,7 @@ _READABLE: Final = {
     rf"{_IN_CHECKPOINT}keyring\.json(\.partial)?": "the data keys, wrapped by the master key",
     rf"{_IN_CHECKPOINT}(lock|(raft|data)/(repair(ed)?/[a-z]+/)?LOCK)": "a lock file, with at most a process id and URL",
     rf"{_IN_CHECKPOINT}(raft|data)\.watermark\.json": "how many writes of a database are on disk",
-    r"tls(\.partial)?/ca\.pem": "the public certificate of the generated CA",
+    rf"{_IN_CHECKPOINT}tls(\.partial)?/ca\.pem": "the public certificate of the generated CA",
 }
 """What stays readable by design, as patterns of paths, and why."""
 _READABLE_BYTES_MAX: Final = 1 << 20

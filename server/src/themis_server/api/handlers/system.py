@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import zlib
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from importlib import resources
 from time import perf_counter
 
@@ -56,7 +56,9 @@ class SystemHandlers:
         standing: ClusterHealth,
         why_not_ready: Callable[[], str | None],
         instruments: Instruments,
+        why_not_caught_up: Callable[[], Awaitable[str | None]],
     ) -> None:
+        self._why_not_caught_up = why_not_caught_up
         self._topology = topology
         self._standing = standing
         self._why_not_ready = why_not_ready
@@ -152,9 +154,11 @@ class SystemHandlers:
         return self._healthy()
 
     async def ready(self, call: Call) -> Response:
-        """Readiness probe: the node accepts requests."""
-        call.query()
+        """Readiness probe: the node accepts requests, and with `caught_up` has rejoined its cluster."""
+        must_have_caught_up = call.query().get("caught_up")
         reason = self._why_not_ready()
+        if reason is None and must_have_caught_up:
+            reason = await self._why_not_caught_up()
         if reason == "stopping":
             raise ThemisServerError(ErrorCode.SHUTTING_DOWN, "the node is stopping", retry_after_s=1)
         if reason is not None:

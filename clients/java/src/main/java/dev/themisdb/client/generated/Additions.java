@@ -198,6 +198,7 @@ public final class Additions {
           Map.entry("commitSchemaChange", "0.7"),
           Map.entry("createDownsamplingRule", "0.7"),
           Map.entry("dropDownsamplingRule", "0.7"),
+          Map.entry("getReady?caught_up", "0.7"),
           Map.entry("getSchemaChange", "0.7"),
           Map.entry("listDownsamplingRules", "0.7"),
           Map.entry("listSchemaChanges", "0.7"),

@@ -1667,7 +1667,7 @@ public enum Operation {
       "GET",
       "/health/ready",
       List.of(),
-      List.of(),
+      List.of("caught_up"),
       List.of(),
       List.of(),
       "application/json",
