@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import resource
 import subprocess
 import sys
@@ -15,6 +16,8 @@ from typing import Final
 
 from benchmarks import process, servers
 from benchmarks.peers import postgres
+from tools import previous
+from tools.previous import PreviousRelease
 
 _ORDERS_PER_CUSTOMER: Final = 10
 _SHOP: Final = """
@@ -28,28 +31,59 @@ INSERT INTO orders (customer, total, placed, note)
     FROM generate_series(1, {orders}) n;
 CREATE INDEX ON orders (customer);
 ALTER TABLE orders ADD FOREIGN KEY (customer) REFERENCES customers"""
+_TABLE_ROWS: Final = 100
+_TABLE: Final = """
+CREATE TABLE t{n} (id serial PRIMARY KEY, slug text NOT NULL UNIQUE, parent int REFERENCES t{parent},
+    weight int CHECK (weight >= 0), created timestamptz NOT NULL, note text);
+CREATE INDEX ON t{n} (parent);
+CREATE INDEX ON t{n} (created);
+INSERT INTO t{n} (slug, parent, weight, created, note)
+    SELECT 's' || i, 1 + i / 2, i % 7, to_timestamp(1.7e9 + i), md5(i::text) FROM generate_series(1, {rows}) i"""
+_COMMAND: Final = """import resource, sys; from themis.cli import main
+status = main(); print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss); sys.exit(status)"""
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Copy one database both ways, and print the elapsed time and the CPU time of each process."""
+    """Copy one database in each way, and print the elapsed time, and the CPU time and peak memory of the processes."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.database_copy", description=main.__doc__)
-    parser.add_argument("--customers", type=int, default=100_000, metavar="N", help="each has ten orders")
-    customers = parser.parse_args(arguments).customers
-    with (
-        tempfile.TemporaryDirectory() as folder,
-        postgres.started(Path(folder)) as source,
-        servers.themis(Path(folder) / "themis") as node,
-    ):
-        shop = _SHOP.format(customers=customers, orders=customers * _ORDERS_PER_CUSTOMER)
-        source.execute(shop, "VACUUM ANALYZE", "CREATE DATABASE copy")
-        command = [str(Path(sys.executable).with_name("themis")), "import", source.url()]
-        command += ["--url", f"http://{servers.HOST}:{node.port}"]
+    shapes = parser.add_mutually_exclusive_group()
+    shapes.add_argument("--customers", type=int, default=100_000, metavar="N", help="each has ten orders")
+    shapes.add_argument("--tables", type=int, metavar="N", help="instead, so many small tables with constraints")
+    parser.add_argument("--previous", action="store_true", help="also copy with the previous release")
+    options = parser.parse_args(arguments)
+    statements = [_SHOP.format(customers=options.customers, orders=options.customers * _ORDERS_PER_CUSTOMER)]
+    if options.tables:
+        statements = [_TABLE.format(n=n, parent=n // 2, rows=_TABLE_ROWS) for n in range(options.tables)]
+    release = previous.prepare() if options.previous else None
+    with tempfile.TemporaryDirectory() as folder, postgres.started(Path(folder)) as source:
+        source.execute(*statements, "VACUUM ANALYZE", "CREATE DATABASE copy")
         print(f"{'seconds':16}{'elapsed':>10}{'client':>10}{'postgres':>10}{'themis':>10}")
-        theirs = _measure("pg_dump | psql", partial(source.copy_to, "copy"), [source.pid])
-        copy = partial(subprocess.run, command, stdout=subprocess.DEVNULL, check=True)
-        ours = _measure("themis import", copy, [source.pid, node.pid])
-    print(f"themis import takes {ours[0] / theirs[0]:.1f} times as long, and {ours[1] / theirs[1]:.1f} times the CPU")
+        costs = {"pg_dump | psql": _measure("pg_dump | psql", partial(source.copy_to, "copy"), [source.pid])}
+        if release is not None:
+            costs[release.version] = _copy(source.url(), source.pid, Path(folder) / "previous", release)
+        ours = _copy(source.url(), source.pid, Path(folder) / "themis")
+    for name, theirs in costs.items():
+        print(f"relative to {name}: {ours[0] / theirs[0]:.2f} times as long, {ours[1] / theirs[1]:.2f} times the CPU")
     return 0
+
+
+def _copy(url: str, source_pid: int, data: Path, release: PreviousRelease | None = None) -> tuple[float, float]:
+    """Measure `themis import` into a new node, both of this tree or of a release."""
+    environment = os.environ | ({"PYTHONPATH": str(release.home / "clients/python/src")} if release else {})
+    with servers.themis(data, release.program if release else None) as node:
+        command = [sys.executable, "-c", _COMMAND, "import", url, "--url", f"http://{servers.HOST}:{node.port}"]
+        peak_kib = 0
+
+        def copy() -> None:
+            nonlocal peak_kib
+            done = subprocess.run(command, stdout=subprocess.PIPE, env=environment, check=True, text=True)
+            peak_kib = int(done.stdout.split()[-1])
+
+        process.wait_until_quiet(node.pid)
+        cost = _measure(release.version if release else "themis import", copy, [source_pid, node.pid])
+        peaks = ", ".join(str(size >> 20) for size in process.peak_bytes(node.pid))
+        print(f"{'':16}peak MiB: client {peak_kib >> 10}; node and workers {peaks}")
+        return cost
 
 
 def _measure(name: str, copy: Callable[[], object], pids: Sequence[int]) -> tuple[float, float]:

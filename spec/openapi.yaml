@@ -1383,6 +1383,41 @@ paths:
               examples:
                 dropped:
                   value: {dropped: airports}
+  /namespaces/{namespace}/collections/{collection}/load:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    post:
+      operationId: loadEntities
+      tags: [Batches]
+      summary: Load new entities into a staging collection as sorted files.
+      description: |
+        Only for a staging collection of a schema change that is `loading`. It is much cheaper than batchPut, but leaves out
+        invalid items, repeated keys, and all items of a shard that gets less than 64 KiB, is moving or has one of their
+        keys. Write those with batchPut before the next request; after an error, write all of them.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: batch
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-errors: [$every, $path, $body, namespace_not_found, collection_not_found, namespace_converting, schema_change_conflict, too_many_requests, not_ready, no_leader, node_unreachable, metadata_unavailable, disk_full, rate_limited]
+      requestBody:
+        description: The entities, up to 8 MiB.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LoadRequest'}
+            examples:
+              one:
+                value: {items: [{key: JFK, doc: {name: John F Kennedy Intl}}]}
+      responses:
+        '200':
+          description: All other items are durable.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LoadResult'}
+              examples:
+                one:
+                  value: {remaining: [0]}
   /namespaces/{namespace}/collections/{collection}/truncate:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -7131,6 +7166,33 @@ components:
           description: The entities to write.
           maxItems: 10000
           items: {$ref: '#/components/schemas/PutItem'}
+    LoadRequest:
+      type: object
+      description: What to load.
+      additionalProperties: false
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The entities.
+          items: {$ref: '#/components/schemas/LoadItem'}
+    LoadItem:
+      type: object
+      description: One entity to load.
+      additionalProperties: false
+      required: [key, doc]
+      properties:
+        key: {type: string, description: Its name or UUID.}
+        doc: {description: Its document., $ref: '#/components/schemas/Document'}
+    LoadResult:
+      type: object
+      description: What a load has left out.
+      required: [remaining]
+      properties:
+        remaining:
+          type: array
+          description: The positions of the items that are still to be written, in ascending order.
+          items: {$ref: '#/components/schemas/Count'}
     PutItem:
       type: object
       description: One entity to write.

@@ -10,6 +10,7 @@ from server.tests.integration.cases import Call, Case, Stage, call, reused
 
 _LOADED = {"name": "loaded", "model": "document", "load": True}
 LOAD = {"collections": [_LOADED]}
+_ITEMS = {"items": [{"key": "a", "doc": {}}]}
 _START, _COMMIT = "startSchemaChange", "commitSchemaChange"
 _REFUSED: list[tuple[str, dict[str, Any]]] = [
     ("invalid_body", {"name": "no name"}),
@@ -35,6 +36,13 @@ def loading(stage: Stage) -> dict[str, str]:
     """Return the place of a change that waits for its documents, in a namespace of its own."""
     begun = stage.client.call(_START, LOAD, namespace=(namespace := _with_docs(stage)), expect=202).json()
     return {"namespace": namespace, "change_id": begun["change_id"]}
+
+
+def load_entities(stage: Stage) -> Call:
+    """Return a valid load into a staging collection."""
+    at = loading(stage)
+    (staging,) = stage.client.call("getSchemaChange", at=at).json()["staging"]
+    return call(_ITEMS, namespace=at["namespace"], collection=staging["name"])
 
 
 def _start(collection: dict[str, Any], stage: Stage) -> Call:
@@ -70,6 +78,8 @@ SCHEMA_CHANGE_CASES = [
     Case(_COMMIT, "invalid_body", lambda stage: Call({}, parameters=loading(stage))),
     Case(_COMMIT, "job_not_found", lambda _: call({}, namespace="spec", change_id="nothing")),
     Case(_COMMIT, "namespace_not_found", lambda _: call({}, namespace="nowhere", change_id="nothing")),
+    Case("loadEntities", 200, load_entities),
+    Case("loadEntities", "schema_change_conflict", lambda _: call(_ITEMS, namespace="spec", collection="docs")),
     Case("getSchemaChange", 200, lambda stage: Call(query="max_wait_ms=1", parameters=loading(stage))),
     Case("getSchemaChange", "job_not_found", lambda _: call(namespace="spec", change_id="nothing")),
     Case("getSchemaChange", "namespace_not_found", lambda _: call(namespace="nowhere", change_id="nothing")),

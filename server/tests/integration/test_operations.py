@@ -31,7 +31,7 @@ from server.tests.integration.query_cases import QUERY_CASES
 from server.tests.integration.rebalance_cases import OF_A_REBALANCE, REBALANCE_CASES, RESHARDING_WRITES
 from server.tests.integration.saved_cases import SAVED_CASES
 from server.tests.integration.schema_cases import SCHEMA_CASES
-from server.tests.integration.schema_change_cases import LOAD, SCHEMA_CHANGE_CASES, loading
+from server.tests.integration.schema_change_cases import LOAD, SCHEMA_CHANGE_CASES, load_entities, loading
 from server.tests.integration.series_cases import SERIES_CASES, new_rule
 from server.tests.integration.transaction_cases import TRANSACTION_CASES
 from server.tests.process import Fleet, Node, wait_for
@@ -349,6 +349,8 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
     stage = Stage(SpecClient(node.port))
     writes, kept = _writes(stage) | access_writes(stage), stage.new_entity()
     writes["startQuery"] = lambda client: client.call("startQuery", {"query": "RETURN 1"})
+    load = load_entities(stage)
+    writes["loadEntities"] = lambda client: client.call("loadEntities", load.body, at=load.parameters)
     job = running_job(stage).parameters
     writes |= {one: lambda client, one=one: client.call(one, at=job) for one in JOB_CONTROLS}
     assert node.stop() == 0

@@ -67,6 +67,6 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
   "0.7": [
     "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule",
     "getReady?caught_up", "getSchemaChange", "listDownsamplingRules", "listSchemaChanges",
-    "search", "startSchemaChange",
+    "loadEntities", "search", "startSchemaChange",
   ],
 };

@@ -699,6 +699,30 @@ export interface BatchPutRequest {
   readonly items: readonly PutItem[];
 }
 
+/** One entity to load. */
+export interface LoadItem {
+  /** Its name or UUID. */
+  readonly key: string;
+
+  /** Its document. */
+  readonly doc: Document;
+}
+
+/** What to load. */
+export interface LoadRequest {
+  /** The entities. */
+  readonly items: readonly LoadItem[];
+}
+
+/** What a load has left out. */
+export interface LoadResult {
+  /**
+   * The positions of the items that are still to be written, in ascending
+   * order.
+   */
+  readonly remaining: readonly number[];
+}
+
 /** One entity to delete. */
 export interface DeleteItem {
   /** Its URN. */

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator
 from decimal import Decimal
 from pathlib import Path
@@ -13,6 +14,7 @@ import pytest
 
 from themis import ThemisClient
 from themis.cli import main
+from themis.errors import api_error
 from tools import scratch_node
 
 Copy = Callable[..., str]
@@ -45,6 +47,25 @@ def copy(
         return said
 
     return run
+
+
+@pytest.fixture
+def stepwise(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The server answers like release 0.6, which has no schema changes."""
+
+    def refuse(*_: object, **__: object) -> None:
+        raise api_error(404, {"code": "route_not_found"}, attempts=1, request_id="-")
+
+    for method in ("list_schema_changes", "start_schema_change"):
+        monkeypatch.setattr(ThemisClient, method, refuse)
+
+
+def requests_of(db: ThemisClient, operation: str) -> int:
+    """How many requests of an operation the node has answered."""
+    with urlopen(f"{db.endpoints[0]}/metrics") as metrics:
+        return int(
+            sum(map(float, re.findall(rf'requests_total{{operation="{operation}".* (\S+)', metrics.read().decode())))
+        )
 
 
 def stored(db: ThemisClient, collection: str) -> dict[str, Any]:

@@ -197,6 +197,7 @@ def test_replacing_rows_corrects_their_type(copy: Copy, db: ThemisClient) -> Non
     assert stored(db, "t") == {"1": {"id": 1, "n": 5}}
 
 
+@pytest.mark.usefixtures("stepwise")
 def test_an_interrupted_replacement_keeps_every_table(
     copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -78,7 +78,12 @@ def test_values_and_constraints(copy: Copy, db: ThemisClient) -> None:
         members.delete("1")
 
 
-def test_only_the_constraints_that_rows_violate_are_left_out(copy: Copy, db: ThemisClient) -> None:
+@pytest.mark.parametrize("is_stepwise", [False, True])
+def test_only_the_constraints_that_rows_violate_are_left_out(
+    is_stepwise: bool, copy: Copy, db: ThemisClient, request: pytest.FixtureRequest
+) -> None:
+    if is_stepwise:
+        request.getfixturevalue("stepwise")
     file = save("""PRAGMA ignore_check_constraints = 1;
         CREATE TABLE t (id INT PRIMARY KEY, up INT REFERENCES t, s TEXT, CONSTRAINT low CHECK (id < 9),
             CONSTRAINT high CHECK (id > 5));
@@ -107,6 +112,7 @@ def test_the_comparison_finds_a_fault(
     assert "t" not in names(db)
 
 
+@pytest.mark.usefixtures("stepwise")
 def test_interruption_and_replacement(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
@@ -134,6 +140,7 @@ def test_interruption_and_replacement(copy: Copy, db: ThemisClient, monkeypatch:
     assert not db.get_collection("a").options.description
 
 
+@pytest.mark.usefixtures("stepwise")
 def test_an_interruption_between_two_renames(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
     file, rename = save(CYCLE), ThemisClient.rename_collection
 

@@ -39,6 +39,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "getCollection": ("GET", "/namespaces/{namespace}/collections/{collection}"),
     "alterCollection": ("PATCH", "/namespaces/{namespace}/collections/{collection}"),
     "dropCollection": ("DELETE", "/namespaces/{namespace}/collections/{collection}"),
+    "loadEntities": ("POST", "/namespaces/{namespace}/collections/{collection}/load"),
     "truncateCollection": ("POST", "/namespaces/{namespace}/collections/{collection}/truncate"),
     "renameCollection": ("POST", "/namespaces/{namespace}/collections/{collection}/rename"),
     "listIndexes": ("GET", "/namespaces/{namespace}/collections/{collection}/indexes"),

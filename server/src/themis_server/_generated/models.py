@@ -157,6 +157,9 @@ __all__ = [
     "LeaderTransfer",
     "LeaderTransferred",
     "ListedEntity",
+    "LoadItem",
+    "LoadRequest",
+    "LoadResult",
     "Login",
     "LoginMethods",
     "MergePatch",
@@ -520,6 +523,30 @@ class BatchPutRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
 
     items: list[PutItem]
     """The entities to write."""
+
+
+class LoadItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """One entity to load."""
+
+    key: str
+    """Its name or UUID."""
+
+    doc: Document
+    """Its document."""
+
+
+class LoadRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """What to load."""
+
+    items: list[LoadItem]
+    """The entities."""
+
+
+class LoadResult(msgspec.Struct, kw_only=True, frozen=True):
+    """What a load has left out."""
+
+    remaining: list[int]
+    """The positions of the items that are still to be written, in ascending order."""
 
 
 class DeleteItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):

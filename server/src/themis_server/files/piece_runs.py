@@ -1,4 +1,4 @@
-"""The worker task that turns a piece of a staged import into sorted runs.
+"""The worker task that turns a piece of a staged import or of a copy into sorted runs.
 
 It takes only the rows that an ordinary write would create. It leaves all others to such writes, which reject them or
 apply the policy for duplicates.
@@ -10,10 +10,11 @@ from collections import defaultdict
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 import msgspec
 
+from themis_server._generated.models import LoadRequest
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_to_bytes
@@ -28,13 +29,25 @@ from themis_server.storage.placement import placement_hashes
 from themis_server.storage.runs.workspace import Workspace
 from themis_server.storage.writes import Write, WriteOp, placements
 
+PieceSource: TypeAlias = Callable[[], list[PieceRow]]
+"""Returns the rows of a piece, in a worker: so it must survive pickling."""
+
+
+def read_file(path: Path, key: bytes | None) -> list[PieceRow]:
+    """The `PieceSource` of a child's file. `key` is the throwaway key of an encrypted node."""
+    with open_file(path, None if key is None else DataKeys({THROWAWAY: key})) as file:
+        return msgspec.msgpack.decode(file.readall(), type=list[PieceRow])
+
+
+def read_request(body: bytes) -> list[PieceRow]:
+    """The `PieceSource` of a valid request of loadEntities."""
+    return [(item.key, bytes(item.doc)) for item in msgspec.json.decode(body, type=LoadRequest).items]
+
 
 class Piece(NamedTuple):
-    """A file of `PieceRow`s, and what they must satisfy."""
+    """Some rows, and what they must satisfy."""
 
-    path: Path
-    key: bytes | None
-    """The throwaway key of an encrypted node."""
+    rows: PieceSource
     collection: int
     schema: bytes | None
     has_edges: bool
@@ -56,13 +69,11 @@ def write_piece(piece: Piece, table: TokenTable, prefix: str, workspace: Workspa
 
 
 def _creations(piece: Piece) -> dict[int, Write]:
-    with open_file(piece.path, None if piece.key is None else DataKeys({THROWAWAY: piece.key})) as file:
-        rows = msgspec.msgpack.decode(file.readall(), type=list[PieceRow])
     schema = None if piece.schema is None else schemas.decode(piece.schema, 0)
     if schema is not None:
         schema.is_edge_schema = piece.has_edges
     writes, seen = {}, set[str]()
-    for at, (text, document) in enumerate(rows):
+    for at, (text, document) in enumerate(piece.rows()):
         try:
             key = key_of(text)
         except InvalidName:

@@ -16,12 +16,11 @@ from msgspec.structs import replace
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.files.piece_runs import Piece, write_piece
+from themis_server.files.piece_ingestion import PieceIngestion
+from themis_server.files.piece_runs import read_file
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.run_loader import RunLoader
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.record import Job
@@ -44,17 +43,13 @@ _STAGED: Final = "staged"
 class ImportJobs(InProcessJobs):
     """The kind `import`, and the steps of a staged one. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(
-        self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, check_document: Callable[[bytes], None]
-    ) -> None:
-        """`check_document` must survive pickling."""
+    def __init__(self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, pieces: PieceIngestion) -> None:
         super().__init__(gateway.jobs, "import")
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._store = store
-        self._check_document = check_document
-        self._loader = RunLoader(gateway)
+        self._pieces = pieces
         self._creating = asyncio.Lock()
 
     async def require_stageable(self, namespace: str, name: str, principal: Principal) -> None:
@@ -93,23 +88,8 @@ class ImportJobs(InProcessJobs):
 
     async def ingest(self, job: Job, path: Path, key: bytes | None, principal: Principal) -> list[int]:
         """Ingest what it can of a piece; return the positions of those rows."""
-        handle, writes = await self._resolve(job, principal), self._gateway.writes
-        collection, schema = handle.collection, handle.collection.schema
-        needs_writes = collection.record.model == SERIES_MODEL or writes.constrained.covers(collection)
-        if needs_writes or self._gateway.storage_quotas.is_limited(job.namespace):
-            return []
-        piece = Piece(
-            path,
-            key,
-            collection.id,
-            schema.encoded if schema is not None and schema.is_enforced else None,
-            schema is not None and schema.is_edge_schema,
-            self._check_document,
-            writes.commands.limits.document_bytes_max,
-            writes.commands.now_ms(),
-        )
-        ingested = await self._loader.try_runs(handle, partial(write_piece, piece), path.stat().st_size)
-        return [at for positions in ingested for at in positions]
+        handle = await self._resolve(job, principal)
+        return await self._pieces.ingest(handle, partial(read_file, path, key), path.stat().st_size)
 
     async def publish(self, job: Job, principal: Principal) -> None:
         """Give the staging collection its name. Its first user completes the fence of the rename."""

@@ -37,6 +37,7 @@ from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.influxql import InfluxqlHandlers
 from themis_server.api.handlers.jobs import JobHandlers
+from themis_server.api.handlers.loads import LoadHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
@@ -83,6 +84,7 @@ from themis_server.files.children import ChildLauncher
 from themis_server.files.exports import Exports
 from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports
+from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.spool import Spool
 from themis_server.files.staging import ImportJobs
 from themis_server.gateway.catalog import CatalogChanges
@@ -319,7 +321,8 @@ def build_services(components: Components) -> Services:
     def admit(sock: socket.socket, principal: Principal) -> None:
         edge.admit(sock, principal)  # `edge` is created last, from all handlers
 
-    loads = ImportJobs(gateway, changes, components.store, partial(check_document, rules=rules))
+    pieces = PieceIngestion(gateway, partial(check_document, rules=rules))
+    loads = ImportJobs(gateway, changes, components.store, pieces)
     exports, imports = _build_file_services(components, queries, loads, admit)
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
     resharding = build_resharding(components, gateway)
@@ -338,6 +341,7 @@ def build_services(components: Components) -> Services:
         JobHandlers(gateway),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
+        LoadHandlers(gateway, pieces, strict_json=limits.strict_json),
         TransactionHandlers(gateway, rules, limits),
         CatalogHandlers(
             gateway,

@@ -166,6 +166,12 @@ def _schema_change(stage: Stage) -> dict[str, str]:
     return {"change_id": begun["change_id"] if begun else "schema_change-" + "0" * 12}
 
 
+def _load_entities(stage: Stage) -> Request:
+    begun = stage.made("GET", f"{_SCHEMA_CHANGES}/{_schema_change(stage)['change_id']}")
+    name = begun["staging"][0]["name"] if begun else "_staged"
+    return Request({"items": [{"key": "a", "doc": {}}]}, at={"collection": name})
+
+
 def _start_schema_change(stage: Stage) -> Request:
     name = stage.removed(_SPARE)
     stage.cleanup.callback(wait_for, lambda: _cancel_schema_changes(stage), "the end of the schema changes")
@@ -276,6 +282,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "downsamplePoints": lambda s: s.body(
         collection="cpu", into=s.removed("/namespaces/shop/collections/hours"), every="1h", aggregates=["avg"]
     ),
+    "loadEntities": _load_entities,
     "startSchemaChange": _start_schema_change,
     "getSchemaChange": lambda s: Request(at=_schema_change(s)),
     "commitSchemaChange": lambda s: Request(_LOAD, at=_schema_change(s)),

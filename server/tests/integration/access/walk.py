@@ -20,7 +20,7 @@ _READS = re.compile(r'"reads":"([^"]+)"')
 """Those of a statement in a transaction, which name its namespace in an encoded form."""
 _VARYING = re.compile(
     r'shop|void|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
-    r"|schema_change-\w+"
+    r"|schema_change-\w+|_staged[\w.]*"
 )
 _VARYING_HEADERS = ("date", "x-request-id", "content-length")
 

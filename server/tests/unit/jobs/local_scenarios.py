@@ -29,6 +29,7 @@ from themis_server.derived.search_index import Schedule
 from themis_server.derived.search_indexes import KindSettings, SearchIndexes
 from themis_server.files.import_job import ImportResources
 from themis_server.files.imports import Imports, StartImport
+from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.spool import Spool
 from themis_server.files.staging import ImportJobs
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -71,7 +72,7 @@ class Import(Scenario):
 
     def wire(self, world):
         spool, child = Spool(self.directory / "spool", 0), ImportChild(world, self.rows)
-        loads = ImportJobs(world.gateway, world.changes, world.store, len)
+        loads = ImportJobs(world.gateway, world.changes, world.store, PieceIngestion(world.gateway, len))
         resources = ImportResources(spool, child, FairSemaphore(1), 1024, 60, loads)
         self.imports = Imports(world.me.node_id, world.topology, None, resources, config.Files(), world.gateway.access)
         return [self.imports.follow_namespaces]

@@ -11,7 +11,7 @@ import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go } from "@/ui/route";
-import { withChoice, forget, withOption, type Job, type Settings, useJob } from "./job";
+import { withChoice, forget, startLoad, withOption, type Job, type Settings, useJob } from "./job";
 import { Preview, Progress, Ambiguities } from "./reports";
 import { ReadingOptions, StoringOptions } from "./settings";
 
@@ -41,10 +41,7 @@ export function ImportJob({ job }: { job: Job }) {
         if (!changed.edge_from !== !changed.edge_to) return; // the other end is still to be chosen
         step.mutate(() => call("post", "/imports/{import_id}/preview", { path, body: { options: changed } }));
     };
-    const start = () =>
-        step.mutate(() =>
-            call("post", "/imports/{import_id}/start", { path, body: { namespace, collection, options } }),
-        );
+    const start = () => step.mutate(() => startLoad(job, query.data?.size ?? 0));
     const cancel = () => step.mutate(() => call("post", "/imports/{import_id}/cancel", { path }));
     const leave = () => {
         useJob.setState({ job: undefined });
@@ -93,7 +90,9 @@ export function ImportJob({ job }: { job: Job }) {
                             {found.error && <Alert severity="error">{found.error}</Alert>}
                             {state === "cancelled" && (
                                 <Alert severity="warning">
-                                    Stopped. The rows that are stored stay; Import stores the others.
+                                    {job.staged
+                                        ? "Stopped. The collection was not created; Import starts over."
+                                        : "Stopped. The rows that are stored stay; Import stores the others."}
                                 </Alert>
                             )}
                             <Ambiguities

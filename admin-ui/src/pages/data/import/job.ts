@@ -2,6 +2,7 @@
 
 import { type Api, call } from "@/api/call";
 import { orNull } from "@/api/errors";
+import { currentRights } from "@/api/rights";
 import { isObject } from "@/values/json";
 import { persistedStore } from "@/workspace/persistedStore";
 
@@ -12,7 +13,12 @@ export interface Job {
   namespace: string;
   collection: string;
   options: Settings;
+  /** Whether its latest load was staged, so that nothing stays unless all does. */
+  staged?: boolean;
 }
+
+/** A smaller file is written about as fast. */
+const STAGED_BYTES_MIN = 1 << 20;
 
 export const useJob = persistedStore<{ job?: Job }>("import", "window", {});
 
@@ -44,6 +50,22 @@ export async function upload(file: File, progress: (share: number) => void, sign
     forget(import_id).catch(console.warn);
     throw error;
   }
+}
+
+/** Starts the load. A large file for a new collection is staged, if the caller may. */
+export async function startLoad(job: Job, size: number): Promise<Api["FileImport"]> {
+  const { import_id, namespace, collection, options } = job;
+  const start = (staged: boolean) => {
+    useJob.setState({ job: { ...job, staged } });
+    return call("post", "/imports/{import_id}/start", {
+      path: { import_id },
+      body: { namespace, collection, options: staged ? { ...options, staged } : options },
+    });
+  };
+  const mayStage = size >= STAGED_BYTES_MIN && currentRights().manage(namespace);
+  // The conflict says that the collection exists.
+  const started = mayStage ? await orNull(start(true), "import_conflict") : null;
+  return started ?? start(false);
 }
 
 /** Sets an option; an empty value removes it, so that the node detects it. */

@@ -204,6 +204,7 @@ ADDITIONS: Final = {
         "getSchemaChange",
         "listDownsamplingRules",
         "listSchemaChanges",
+        "loadEntities",
         "search",
         "startSchemaChange",
     ],

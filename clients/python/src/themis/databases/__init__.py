@@ -8,9 +8,10 @@ A source describes itself as a `SourceDatabase`: definitions, rows, and what it 
 - `timestamps` has their format of times, and `differences` the reasons why a copy may answer otherwise.
 - `arangodump` adds definitions and graphs to the reader in `themis.files`.
 
-`command` opens the source and runs the steps: `target` creates and publishes the collections, `transfer` loads and
-compares the rows, and `constraints` adds the definitions.
+`command` opens the source and runs the steps: `existing` checks the namespace, `target` stages and publishes the
+collections as one schema change, and `transfer` loads and compares the rows. Where no schema change is possible,
+`stepwise` and `constraints` add the collections and definitions one by one.
 
 Invariants: nothing writes to the source or shows its password. No type is guessed from a value's appearance. Whatever
-is not copied is named. A collection is marked as incomplete until the whole copy is done.
+is not copied is named. A collection has its name only when the whole copy is done, or is marked as incomplete.
 """

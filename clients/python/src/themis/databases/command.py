@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 import sys
 import time
-from collections.abc import Callable, Generator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from collections.abc import Callable
+from contextlib import AbstractContextManager, ExitStack, nullcontext
 from functools import partial
 from pathlib import Path
 from typing import Final, NoReturn
@@ -17,6 +17,7 @@ from themis.databases.mongodb import open_mongodb
 from themis.databases.mongodump import is_mongodump, open_mongodump
 from themis.databases.postgres import open_postgres
 from themis.databases.source import SourceDatabase, SourceOptions
+from themis.databases.stepwise import StepwiseTarget
 from themis.databases.target import Target
 from themis.databases.transfer import Transfer
 from themis.databases.urls import SourceUrl, is_url
@@ -52,7 +53,7 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
     _refuse_options(options, _FILE_OPTIONS, "a database, which has its own keys and types")
     if options.on_duplicate != "fail":
         raise FileError("--on-duplicate does not apply to the copy of a database: --replace replaces collections")
-    with create_client(options) as client:
+    with create_client(options) as client, ExitStack() as on_failure:
         with _open(source, options, importer.collection) as database:
             target = Target(client, database, _say, replaces=options.replace)
             if options.dry_run:
@@ -60,11 +61,11 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
                 if replaced := importer.ask_server(lambda _: target.replaced()):
                     _print(f"It would replace {', '.join(replaced)}.")
                 return
+            on_failure.callback(target.abandon)
             target.stage()
-            with _failure_hint():
-                transfers = _load(client, database, target, importer, may_reject=options.rejects is not None)
-        with _failure_hint():  # the source is closed, and has released its snapshot
-            _finish(client, database, target, transfers)
+            transfers = _load(client, database, target, importer, may_reject=options.rejects is not None)
+        _finish(client, database, target, transfers)  # the source is closed, and has released its snapshot
+        on_failure.pop_all()
     importer.has_stored = True
 
 
@@ -97,7 +98,7 @@ def _load(
         started, transfer = time.monotonic(), Transfer(table)
         with importer.reject_sink(table.name) as sink:
             reject: Callable[[RejectedRow], None] = sink if may_reject else partial(_refuse_row, table.name)
-            counts = transfer.load(client, target.collections[table.name], reject)
+            counts = transfer.load(client, target.collections[table.name], reject, as_runs=target.takes_runs)
         _print(report.format_summary(table.name, counts, time.monotonic() - started))
         if counts.rejected:
             importer.rejected += counts.rejected
@@ -110,7 +111,7 @@ def _import_in_place(source: str, options: argparse.Namespace, importer: FileImp
     """Import an arangodump's data files like other files: they resume, and add to existing collections."""
     transfers: dict[str, Transfer] = {}
     with _open(source, options, importer.collection) as database, create_client(options) as client:
-        target = Target(client, database, _say, replaces=False)
+        target = StepwiseTarget(client, database, _say, replaces=False)
         if options.key or options.primary_key or options.edge or options.table:
             database.omissions.append("the dump's indexes and schemas, because the options change its documents")
         elif not options.dry_run:
@@ -129,7 +130,9 @@ def _import_in_place(source: str, options: argparse.Namespace, importer: FileImp
         _finish(client, database, target, transfers)
 
 
-def _finish(client: ThemisClient, database: SourceDatabase, target: Target, transfers: dict[str, Transfer]) -> None:
+def _finish(
+    client: ThemisClient, database: SourceDatabase, target: Target | StepwiseTarget, transfers: dict[str, Transfer]
+) -> None:
     # The comparison comes first, since a TTL index deletes rows.
     for name, transfer in transfers.items():
         transfer.compare(client, target.collections[name])
@@ -179,15 +182,6 @@ def _refuse_options(options: argparse.Namespace, names: tuple[str, ...], source:
     for name in names:
         if (value := getattr(options, name)) not in (None, []) and value is not False:
             raise FileError(f"--{name.replace('_', '-')} does not apply to {source}")
-
-
-@contextmanager
-def _failure_hint() -> Generator[None]:
-    try:
-        yield
-    except BaseException:
-        _say("The copy is incomplete. Run the command again to start over.")
-        raise
 
 
 def _is_sqlite(path: Path) -> bool:

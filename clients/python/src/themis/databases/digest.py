@@ -25,10 +25,10 @@ class Digest:
     count: int = 0
     total: int = 0
 
-    def add(self, key: str, document: bytes | msgspec.Raw, times: int = 1) -> None:
-        """Add a document; -1 times takes it out again."""
-        self.count += times
-        self.total += times * xxh3_128_intdigest(b"%b/%b" % (key.encode(), document))
+    def add(self, key: str, document: bytes | msgspec.Raw) -> None:
+        """Add a document."""
+        self.count += 1
+        self.total += xxh3_128_intdigest(b"%b/%b" % (key.encode(), document))
 
     def __str__(self) -> str:
         return f"{self.count:,} rows, digest {self.total % 2**64:016x}"

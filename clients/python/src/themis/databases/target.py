@@ -1,191 +1,129 @@
 """The collections of a copy, from their creation to their publication.
 
-They are loaded under staging names, and get their own only when all are complete and compared. Until the very end,
-their description marks them as incomplete. That is also how the next run finds what an interrupted one has left.
+A copy is one schema change: the rows go to its staging collections, and the server validates and publishes them at
+once. Its label names the source, which is how the next run finds what a killed one has left.
 """
 
 from __future__ import annotations
 
-import secrets
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator
 from typing import Final
 
-from msgspec.structs import replace
+import msgspec
 
-from themis import AlreadyExists, Forbidden, NamespaceNotFound, ThemisClient
-from themis._generated.models import Collection, CollectionOptionsChange
-from themis.databases.constraints import add_constraints, add_graphs
-from themis.databases.source import NAME_CHARS_MAX, SEQUENCES, SourceDatabase, SourceTable
-from themis.files.definition import set_foreign_keys
+from themis import ApiError, ErrorCode, ThemisClient, ThemisError
+from themis._generated.models import Collection, CollectionChange, ConstraintViolation, GraphCreate, SchemaChange
+from themis.databases.existing import ExistingCollections, raise_sequences
+from themis.databases.source import SourceDatabase
+from themis.databases.stepwise import StepwiseTarget
 from themis.files.errors import FileError
-from themis.schema.definitions import CollectionDefinition
+from themis.schema import staged_change
+from themis.schema.definitions import GraphDefinition
+from themis.schema.errors import reason_of
 from themis.schema.validation import Report
 
 __all__ = ["Target"]
 
-_STAGING: Final = "_incomplete."
-_LABEL_CHARS_MAX: Final = 900
-_RAISE_SEQUENCE: Final = f"""UPSERT {{_key: ROW_KEY(@name)}} INSERT {{_key: ROW_KEY(@name), value: @value}}
-    UPDATE {{value: MAX([OLD.value, @value])}} IN `{SEQUENCES}`"""
+_TOO_LARGE: Final = (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.BODY_TOO_LARGE)
 
 
 class Target:
     """The client's namespace as the target of a copy.
 
     Attributes:
-        collections: Those that the copy has created, by their final names.
+        collections: Where the rows go, by the final names.
     """
 
     def __init__(self, client: ThemisClient, database: SourceDatabase, report: Report, *, replaces: bool) -> None:
         self._client, self._database, self._report, self._replaces = client, database, report, replaces
-        self._marker = f"INCOMPLETE: themis import has not finished copying {ascii(database.label)[-_LABEL_CHARS_MAX:]}"
+        self._existing = ExistingCollections(client, database, replaces=replaces)
+        self._stepwise = StepwiseTarget(client, database, report, replaces=replaces)
+        self._label = f"themis import of {self._existing.source}"
+        self._change: SchemaChange | None = None
         self.collections: dict[str, Collection] = {}
+
+    @property
+    def takes_runs(self) -> bool:
+        """Whether `collections` can be loaded as sorted runs."""
+        return self._change is not None
 
     def replaced(self) -> list[str]:
         """Return the existing collections that the copy would replace. Raises FileError if it may not."""
-        existing = self._list()
-        names = [table.name for table in self._database.tables if table.name in existing]
-        if names and not self._replaces:
-            is_partial = any(existing[name].options.description == self._marker for name in names)
-            raise FileError(
-                f"The namespace {self._client.namespace} already has {', '.join(names)}"
-                f"{', from a copy that was interrupted' if is_partial else ''}. "
-                "Use another --namespace, or pass --replace to replace those collections."
-            )
-        doomed = {*names, *self._staged()}
-        for name in names:
-            for referrer in self._client.get_collection(name).referenced_by or ():
-                if referrer.collection not in doomed:
-                    raise FileError(
-                        f"{name} cannot be replaced, because {referrer.collection} refers to it. "
-                        f"Remove the constraint {referrer.constraint} first."
-                    )
-        for graph in self._client.list_graphs() if names else ():
-            edges = {one.collection for one in graph.edge_definitions}
-            if graph.integrity and graph.name not in self._database.graphs and not edges.isdisjoint(names):
-                raise FileError(f"The collections of the graph {graph.name} cannot be replaced. Drop the graph first.")
-        return names
+        return self._existing.replaced()
 
     def stage(self) -> None:
-        """Drop what an interrupted copy of the source has left, and create staging collections."""
+        """Discard what an interrupted copy of the source has left, and create staging collections."""
+        for abandoned in staged_change.unfinished(self._client, self._label):
+            if staged_change.cancel(self._client, abandoned).state != "done":
+                self._report("Starting over: dropped the collections of an incomplete copy.")
         self.replaced()
-        if leftovers := self._staged():
-            self._report("Starting over: dropping the collections of an incomplete copy.")
-            self._drop(leftovers)
-        # With names of its own, a run cannot publish the collections of a concurrent one.
-        run = secrets.token_hex(3)
-        for number, table in enumerate(self._database.tables):
-            self._create(table, f"{_STAGING}{run}{number}.{table.name}"[:NAME_CHARS_MAX])
-
-    def create_missing(self) -> None:
-        """Create collections under their own names instead, for a load that resumes and adds to existing ones."""
-        existing = self._list()
-        for table in self._database.tables:
-            if table.name not in existing:
-                try:
-                    self._create(table, table.name)
-                except Forbidden:  # a writer can still load the documents
-                    self._database.omissions.append(f"indexes and schema of {table.name}: they need the role admin")
-            elif existing[table.name].options.description == self._marker:
-                self.collections[table.name] = existing[table.name]
-            else:
-                self._database.notes.append(f"{table.name} already existed, and keeps its own indexes and schema")
+        self._stepwise.drop_leftovers()
+        self._change = self._start()
+        if self._change is None:
+            self.collections = self._stepwise.stage()
+        else:
+            self.collections = {one.collection: self._client.get_collection(one.name) for one in self._change.staging}
 
     def publish(self) -> None:
-        """Add the definitions, and give the collections their names."""
-        client, database = self._client, self._database
-        tables = [table for table in database.tables if table.name in self.collections]
-        wanted = {table.name: replace(table.definition, options=CollectionOptionsChange()) for table in tables}
-        self._raise_sequences()
-        if staged := {name: one.name for name, one in self.collections.items() if one.name != name}:
-            # The constraints are in force before the names appear. Their validation goes on meanwhile.
-            wanted = _renamed(wanted, staged)
-            refused = add_constraints(client, wanted, self._report_step, validate=False)
-            database.omissions += map(self._with_final_names, refused)
-            self._swap()
-            wanted = _renamed(wanted, {staging: name for name, staging in staged.items()})
-        database.omissions += add_constraints(client, wanted, self._report_step, validate=True)
-        if tables:
-            database.omissions += add_graphs(client, database.graphs, self._report_step)
-        else:
-            missing = database.graphs.keys() - {graph.name for graph in client.list_graphs()}
-            database.omissions += [f"graph {name}: no collection was defined by this run" for name in sorted(missing)]
-        for table in tables:
-            client.alter_collection(table.name, description=table.definition.options.description or "")
-
-    def _swap(self) -> None:
-        replaced = self.replaced()
-        if replaced:  # said beforehand, because a killed command says nothing
-            self._report(f"The new rows are complete. Dropping and replacing, one by one: {', '.join(replaced)}.")
-        for graph in self._client.list_graphs() if self._replaces else ():
-            if graph.name in self._database.graphs:
-                self._client.drop_graph(graph.name)
-        for name, collection in self.collections.items():
-            try:
-                if name in replaced:
-                    self._drop([name])
-                self._client.rename_collection(collection.name, name)
-            except BaseException:
-                if replaced:
-                    self._report(
-                        f"The replacement stopped at {name}: the collections before it have the new rows, and those "
-                        f"after it the old ones. Foreign keys and graphs may be missing. If {name} is missing, its "
-                        f"new rows are in {collection.name}, which the next run drops."
-                    )
-                raise
-
-    def _raise_sequences(self) -> None:
-        """Never set one back: other collections may have its numbers."""
-        if self._database.sequences:
-            self._client.create_collection(SEQUENCES, "document", exist_ok=True)
-        for name, value in self._database.sequences.items():
-            self._client.query(_RAISE_SEQUENCE, {"name": name, "value": value})
-
-    def _create(self, table: SourceTable, name: str) -> None:
-        client, model = self._client, table.definition.model
-        try:
-            self.collections[table.name] = client.create_collection(name, model, description=self._marker)
-        except NamespaceNotFound:
-            with suppress(AlreadyExists):  # created concurrently
-                client.create_namespace(client.namespace)
-            self.collections[table.name] = client.create_collection(name, model, description=self._marker)
-
-    def _list(self) -> dict[str, Collection]:
-        try:
-            return {collection.name: collection for collection in self._client.list_collections()}
-        except NamespaceNotFound:
-            return {}
-
-    def _staged(self) -> list[str]:
-        """Return the staging collections of all copies of this source."""
-        marked = [name for name, found in self._list().items() if found.options.description == self._marker]
-        return [name for name in marked if name.startswith(_STAGING)]
-
-    def _drop(self, names: Sequence[str]) -> None:
-        """Drop collections, after the foreign keys that refer to them."""
+        """Add the definitions, and give the collections their names. Raises FileError if nothing was changed."""
         client = self._client
-        for child in {one.collection for name in names for one in client.get_collection(name).referenced_by or ()}:
-            set_foreign_keys(client, child, [])
-        for name in names:
-            client.drop_collection(name)
+        if self._change is None:
+            self._stepwise.publish()
+            return
+        raise_sequences(client, self._database)
+        committed = staged_change.commit(client, self._change, self._definitions(), list(self._graphs()), lenient=True)
+        ended = staged_change.wait_for_end(client, committed, self._report)
+        if ended.state != "done":
+            raise FileError(f"The copy could not be published: {ended.error or 'its job was canceled'}.")
+        self._database.omissions += map(_omission, ended.violations)
 
-    def _report_step(self, step: str) -> None:
-        if step.startswith(("building", "validating")):  # the others take no time
-            self._report(self._with_final_names(step))
+    def abandon(self) -> None:
+        """After a failure, discard the copy if that is possible, and say what is in force."""
+        if self._change is None and not self.collections:
+            return
+        outcome = "The copy is incomplete. Run the command again to start over."
+        try:
+            if self._change is not None and staged_change.cancel(self._client, self._change).state == "done":
+                outcome = "The copy was already published, and is in force."
+            elif self._change is not None:
+                staged_change.drop_recreated(self._client, self._change)
+                outcome = "The copy is incomplete, and no collection was changed. Run the command again to start over."
+        except ThemisError as error:
+            outcome = f"The job of the copy could not be canceled ({reason_of(error)}). Run the command again."
+        self._report(outcome)
 
-    def _with_final_names(self, text: str) -> str:
-        for name, collection in self.collections.items():
-            text = text.replace(collection.name, name)
-        return text
+    def _start(self) -> SchemaChange | None:
+        try:
+            change = staged_change.start(self._client, self._label, self._definitions(), lenient=True)
+        except ApiError as error:
+            if error.code not in _TOO_LARGE:
+                raise
+            change, why = None, "they are too many for one schema change"
+        else:
+            why = "a node has a release before 0.7"
+        if change is None:
+            self._report(f"The collections are published one by one, because {why}.")
+        return change
+
+    def _definitions(self) -> list[CollectionChange]:
+        """Some are complete only once the rows have been read."""
+        return [
+            staged_change.collection_to_load(table.name, table.definition, replaces=self._replaces)
+            for table in self._database.tables
+        ]
+
+    def _graphs(self) -> Iterator[GraphCreate]:
+        wanted = self._database.graphs
+        kept = {graph.name: graph for graph in self._client.list_graphs()} if wanted and not self._replaces else {}
+        for name, graph in wanted.items():
+            if name not in kept:
+                yield staged_change.graph_to_create(name, graph)
+            elif msgspec.convert(msgspec.to_builtins(kept[name]), GraphDefinition) != graph:
+                self._database.omissions.append(f"graph {name}: the namespace has another; --replace replaces it")
 
 
-def _renamed(
-    definitions: Mapping[str, CollectionDefinition], names: Mapping[str, str]
-) -> dict[str, CollectionDefinition]:
-    renamed: dict[str, CollectionDefinition] = {}
-    for name, definition in definitions.items():
-        keys = [replace(key, references=key.references and names[key.references]) for key in definition.foreign_keys]
-        schema = definition.schema and replace(definition.schema, foreign_keys=keys or None)
-        renamed[names[name]] = replace(definition, schema=schema)
-    return renamed
+def _omission(violation: ConstraintViolation) -> str:
+    if violation.kind == "graph":
+        return f"{'integrity of ' if violation.count else ''}graph {violation.name}: {violation.detail}"
+    what = f"{violation.kind.replace('_', ' ')} {violation.name}".strip()
+    return f"{what} of {violation.collection}: {violation.detail}"

@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Generator
 from contextlib import closing
+from functools import partial
 from typing import Any, Final
 from uuid import uuid4
 
 import msgspec
 
-from themis import ThemisClient
+from themis import EncodingError, ThemisClient
 from themis._generated.models import Collection
 from themis.databases.digest import Digest, stored_digest
 from themis.databases.source import SourceTable, stored_key
@@ -18,15 +19,19 @@ from themis.files import exact_json
 from themis.files.batch_writer import BatchWriter
 from themis.files.constraints import Constraints
 from themis.files.errors import FileError
-from themis.files.keys import KeyExtractor
-from themis.files.loading import ImportCounts, load
-from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow, RowChunk
+from themis.files.loading import ImportCounts
+from themis.files.pieces import EncodedBatch, PieceLoader, load_entities
+from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow
 from themis.files.report import Progress
+from themis.json_codec import encode_document
 from themis.primary_keys import join_key
 
 __all__ = ["Transfer"]
 
-_CHUNK_BYTES_MAX: Final = 4 * 1024 * 1024
+_BATCH_BYTES_MAX: Final = 512 << 10
+_WITHOUT_FLOATS: Final = frozenset((msgspec.Raw, str, int, bool, type(None)))
+_decode_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+"""Encoding its result gives the same bytes."""
 
 
 class Transfer:
@@ -44,31 +49,35 @@ class Transfer:
         self._read = 0
         self.digest = Digest()
 
-    def load(self, client: ThemisClient, collection: Collection, reject: Callable[[RejectedRow], None]) -> ImportCounts:
+    def load(
+        self, client: ThemisClient, collection: Collection, reject: Callable[[RejectedRow], None], *, as_runs: bool
+    ) -> ImportCounts:
         """Store the rows in an empty collection without constraints."""
-        table, count = self._table, self._table.count
+        table, count, withdrawn = self._table, self._table.count, Digest()
         # Rows that share a key replace each other, which the comparison detects.
         writer = BatchWriter(
             client, table.definition.model, collection.name, "replace", Constraints(), collection.created_at
         )
         progress = Progress(table.name, (lambda: self._read / count) if count else None)
+        loader = PieceLoader(
+            partial(load_entities, client, collection.name) if as_runs else lambda rows: range(len(rows)),
+            writer,
+            lambda row: reject(self._withdraw(row, withdrawn)),
+            lambda counts: progress(counts.total()),
+            overlaps=True,
+            decode=_decode_members,
+        )
         try:
-            with closing(self._chunks()) as chunks:
-                return load(
-                    chunks,
-                    KeyExtractor((), 0),
-                    None,
-                    writer,
-                    None,
-                    lambda row: reject(self._withdraw(row)),
-                    lambda counts: progress(counts.total()),
-                )
+            with closing(self._batches()) as batches:
+                counts = loader.load(batches)
         finally:
             progress.end()
+        self.digest = Digest(self.digest.count - withdrawn.count, self.digest.total - withdrawn.total)
+        return counts
 
     def read(self) -> bool:
         """Read the rows without storing them. Returns whether all could be read."""
-        return not sum(len(chunk.rejects) for chunk in self._chunks())
+        return not sum(len(batch.rejects) for batch in self._batches())
 
     def compare(self, client: ThemisClient, collection: Collection) -> None:
         """Raise FileError unless the collection has exactly the rows."""
@@ -84,32 +93,34 @@ class Transfer:
                 "the same key and that nothing else writes to the copy."
             )
 
-    def _chunks(self) -> Generator[RowChunk]:
-        chunk, size = RowChunk([], [], []), 0
+    def _batches(self) -> Generator[EncodedBatch]:
+        batch, size = EncodedBatch(), 0
         with closing(self._table.rows()) as rows:
             for row in rows:
-                self._read += 1
-                size += self._add(row, chunk)
-                if size >= _CHUNK_BYTES_MAX or self._read % CHUNK_ROWS == 0:
-                    yield chunk
-                    chunk, size = RowChunk([], [], []), 0
-        yield chunk
+                batch.last_row = self._read = self._read + 1
+                size += self._add(row, batch)
+                if size >= _BATCH_BYTES_MAX or self._read % CHUNK_ROWS == 0:
+                    yield batch
+                    batch, size = EncodedBatch(), 0
+        yield batch
 
-    def _add(self, row: dict[str, Any] | RejectedRow, chunk: RowChunk) -> int:
-        """Add a row to a chunk and to the digest. Returns its size."""
+    def _add(self, row: dict[str, Any] | RejectedRow, batch: EncodedBatch) -> int:
+        """Add a row to a batch and to the digest. Returns its size."""
         if isinstance(row, RejectedRow):
             self._unreadable.add(self._read)
-            chunk.rejects.append(row._replace(row=self._read))
+            batch.rejects.append(row._replace(row=self._read))
             return len(str(row.record))
         key = stored_key(row.pop(KEY, None) or self._derive_key(row))
         try:
             encoded = exact_json.encode(row)
+            if b"null" in encoded and not _WITHOUT_FLOATS.issuperset(map(type, row.values())):
+                encode_document(row)  # refuses NaN and infinities, which have become null
             self.digest.add(key, encoded)
-        except UnicodeEncodeError:
-            return self._add(RejectedRow(0, "a string is not valid Unicode", {KEY: key, **row}), chunk)
-        row[KEY] = key
-        chunk.rows.append(self._read)
-        chunk.documents.append(row)
+        except (UnicodeEncodeError, EncodingError) as error:
+            reason = str(error) if isinstance(error, EncodingError) else "a string is not valid Unicode"
+            return self._add(RejectedRow(0, reason, {KEY: key, **row}), batch)
+        batch.numbers.append(self._read)
+        batch.rows.append((key, encoded))
         return len(encoded)
 
     def _derive_key(self, row: dict[str, Any]) -> str:
@@ -119,13 +130,13 @@ class Transfer:
             return str(value)
         return join_key([str(row[column]) for column in self._primary_key])
 
-    def _withdraw(self, row: RejectedRow) -> RejectedRow:
-        """Take a rejected row out of the digest, and return it with plain values."""
+    def _withdraw(self, row: RejectedRow, withdrawn: Digest) -> RejectedRow:
+        """Add a rejected row to `withdrawn` if it is in the digest, and return it with plain values."""
         if row.row in self._unreadable:
             self._unreadable.remove(row.row)
         else:
             document = dict(row.record)
-            self.digest.add(document.pop(KEY), exact_json.encode(document), -1)
+            withdrawn.add(document.pop(KEY), exact_json.encode(document))
         return row._replace(record=json.loads(json.dumps(row.record, default=_parse)))
 
 

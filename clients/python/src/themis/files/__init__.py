@@ -11,11 +11,12 @@ Import is a pipeline in which each module depends only on earlier ones:
   typed. `timestamps` gives the times of any format the spelling of the SDKs.
 - `keys` assigns keys, `destination` finds or creates the collection, and `loading` and `batch_writer` write batches.
   `constraints` tells whether their order matters, and `deferred_rows` holds the rows that precede their parents.
-- `file_import` runs these steps for the command line. `themis.databases` feeds whole databases into `loading`.
+  A large file for a new collection takes another way: `staged_import` creates it, and `pieces` loads sorted runs.
+- `file_load` and `file_import` run these steps for the command line. `themis.databases` feeds its rows into `pieces`.
 
 For export, `collection_rows` and `series` read a collection as rows, `definition` captures its schema and indexes, and
 `writers` write the files. `import_command` and `export_command` are the command-line entry points.
 
 Invariant: ambiguous input is never guessed at. The user is prompted, or the file is rejected with the option that
-resolves the ambiguity. This package uses only the client's public methods.
+resolves the ambiguity. Only `pieces` calls an operation for which the client has no method.
 """

@@ -35,7 +35,15 @@ from themis.files.errors import FileError
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
 
-__all__ = ["DUPLICATE_POLICIES", "BatchOutcome", "BatchWriter", "DuplicatePolicy", "Item", "Rejection"]
+__all__ = [
+    "DUPLICATE_POLICIES",
+    "TRANSIENT_ERRORS",
+    "BatchOutcome",
+    "BatchWriter",
+    "DuplicatePolicy",
+    "Item",
+    "Rejection",
+]
 
 DuplicatePolicy: TypeAlias = Literal["fail", "skip", "replace", "merge"]
 DUPLICATE_POLICIES: Final[tuple[DuplicatePolicy, ...]] = ("fail", "skip", "replace", "merge")
@@ -43,7 +51,7 @@ DUPLICATE_POLICIES: Final[tuple[DuplicatePolicy, ...]] = ("fail", "skip", "repla
 _RETRY_TIMEOUT_S: Final = 120.0
 _RETRY_DELAY_S: Final = 1.0
 _MUST_NOT_EXIST: Final = 0
-_TRANSIENT_ERRORS: Final = (
+TRANSIENT_ERRORS: Final = (
     TransportError,
     TimeoutError,
     Unavailable,
@@ -174,7 +182,7 @@ class BatchWriter:
         while True:
             try:
                 return write()
-            except _TRANSIENT_ERRORS:
+            except TRANSIENT_ERRORS:
                 if time.monotonic() > deadline or self._stopped.wait(_RETRY_DELAY_S):
                     raise
 

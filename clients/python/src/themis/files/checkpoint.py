@@ -62,8 +62,9 @@ class Checkpoint:
 
     def has_created(self, *, now: bool) -> bool:
         """Whether this import created its collection, either `now` (which is persisted) or before an interruption."""
-        self._has_created = now or self._load().has_created
-        if now:
+        self._has_created = self._load().has_created
+        if now and not self._has_created:
+            self._has_created = True
             self._state = _State(0, [], has_created=True)
             self.flush()
         return self._has_created

@@ -18,6 +18,7 @@ from themis.files.reader import RowChunk, RowReader
 from themis.files.records import TypedTableReader
 from themis.files.schema_inference import infer_schema
 from themis.files.source import InputFile
+from themis.schema.definitions import CollectionDefinition, SchemaDefinition, fetch_schema, set_schema
 
 __all__ = ["Destination", "KeyColumns", "prepare_destination"]
 
@@ -93,12 +94,12 @@ def prepare_destination(
     model: Model | None = None,
     table: bool = False,
     definition: Sidecar | None = None,
-    stage: Callable[[Model], str] | None = None,
+    stage: Callable[[CollectionDefinition], str | None] | None = None,
 ) -> Destination:
     """Return the destination, creating the collection if needed. Raises FileError.
 
     A new collection gets the explicit model, else that of the definition, else the one inferred from the rows.
-    `stage` creates a collection to use in its place, and returns the name.
+    `stage` may create a collection to use in its place, which is to get the given schema, and return the name.
     """
     notes: list[str] = []
     if definition is not None and (
@@ -109,21 +110,23 @@ def prepare_destination(
     first = [] if rows is None else next(rows.chunks(), RowChunk([], [], [])).documents
     suggested = infer_model(first)
     default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
-    if stage is not None:
-        collection, is_new = client.get_collection(stage(model or default_model)), True
+    wanted = definition or Sidecar(model or default_model)
+    schema = _schema_of_options(rows, key_columns, table=table)
+    if staging_name := stage and stage(CollectionDefinition(wanted.model, wanted.options, schema)):
+        collection, is_new = client.get_collection(staging_name), True
     else:
-        collection, is_new = _ensure_collection(client, name, definition or Sidecar(model or default_model))
-    if table and rows is not None:
-        _ensure_table(client, collection.name, rows, key_columns, is_new=is_new)
-    elif is_new and key_columns.is_primary:
-        client.set_schema(collection.name, {}, primary_key=key_columns.key)
+        collection, is_new = _ensure_collection(client, name, wanted)
+        if is_new and schema is not None:
+            set_schema(client, name, schema)
+        elif table and rows is not None and fetch_schema(client, name) is None:
+            raise FileError(f"{name} already exists and is not a table: import without --table")
     if suggested != "document" and collection.model not in (suggested, model, definition and definition.model):
         what = "edges" if suggested == "graph" else "points"
         notes.append(f"its {what} are stored as plain documents because {name} has model {collection.model}")
     elif collection.model == "timeseries" and suggested != "timeseries" and definition is None:
         notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
     constraints = Constraints.fetch(client, collection.name)
-    primary_key = (definition.schema if is_new and definition and definition.schema else constraints).primary_key
+    primary_key = ((schema or wanted.schema or constraints) if is_new else constraints).primary_key
     if key_columns.is_primary and key_columns.key != list(primary_key):
         found = f"with the primary key ({', '.join(primary_key)})" if primary_key else "without a primary key"
         raise FileError(f"{name} already exists {found}: import into a new collection, or without --primary-key")
@@ -147,14 +150,10 @@ def _ensure_collection(client: ThemisClient, name: str, definition: Sidecar) -> 
             return client.get_collection(name), False
 
 
-def _ensure_table(client: ThemisClient, name: str, rows: RowReader, columns: KeyColumns, *, is_new: bool) -> None:
-    """Set the schema of a new collection, or check that an existing one has a schema."""
-    if is_new:
+def _schema_of_options(rows: RowReader | None, columns: KeyColumns, *, table: bool) -> SchemaDefinition | None:
+    """Return the schema that `--table` or `--primary-key` gives a new collection."""
+    if table and rows is not None:
         # Only a single-column --key is encoded like a primary key.
         key = columns.key if columns.is_primary or len(columns.key) == 1 else []
-        client.set_schema(name, infer_schema(rows.columns, key), primary_key=key or None)
-        return
-    try:
-        client.get_schema(name)
-    except NotFound:
-        raise FileError(f"{name} already exists and is not a table: import without --table") from None
+        return SchemaDefinition(infer_schema(rows.columns, key), key)
+    return SchemaDefinition({}, columns.key) if columns.is_primary else None

@@ -9,30 +9,28 @@ import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Generator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, TypeVar
 
 from themis import ThemisClient, ThemisError
-from themis._generated.models import Model
 from themis.files import report
 from themis.files.arangodump import DumpReader, read_dump_collections
-from themis.files.batch_writer import BatchWriter
-from themis.files.checkpoint import Checkpoint
 from themis.files.common_types import holds_other_type, unify_types
 from themis.files.declared_types import declared_types, fetch_declared_types
-from themis.files.deferred_keys import without_foreign_keys
-from themis.files.definition import Sidecar, read_sidecar
+from themis.files.definition import read_sidecar
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice, FileError
+from themis.files.file_load import FileJob, FileLoad
 from themis.files.formats import open_reader
 from themis.files.import_options import ImportOptions
-from themis.files.loading import ImportCounts, load
+from themis.files.loading import ImportCounts
 from themis.files.reader import RejectedRow, RowReader
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
+from themis.files.staged_import import UnpublishedError
 from themis.files.stored_types import restore_types
 from themis.files.table import TableReader
 from themis.files.timestamps import TimestampFormatter
@@ -43,37 +41,7 @@ from themis.shell.text import escape_controls
 __all__ = ["FileImporter", "FileJob", "decode_argument", "naming_damage"]
 
 _REASONS_SHOWN: Final = 5
-_CHECKPOINT_OPTIONS: Final = frozenset(
-    (
-        "on_duplicate",
-        "format",
-        "encoding",
-        "separator",
-        "header",
-        "last_row",
-        "decimal",
-        "dates",
-        "type",
-        "null",
-        "records",
-        "sheet",
-    )
-)
-"""The options that affect how rows are stored; part of the checkpoint's identity."""
-
-
 _T = TypeVar("_T")
-
-
-class FileJob(NamedTuple):
-    """An analyzed file and its destination."""
-
-    source: InputFile
-    rows: RowReader
-    collection: str
-    model: Model | None
-    definition: Sidecar | None = None
-    is_empty_export: bool = False
 
 
 class FileImporter:
@@ -186,69 +154,24 @@ class FileImporter:
         notes_shown = len(rows.notes)
         for note in [*rows.notes, *(f"{member.name}: {note}" for member in rows.columns for note in member.notes)]:
             print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
-        started = time.monotonic()
+        started, rejects = time.monotonic(), options.rejects
+        rejects_bytes = rejects.stat().st_size if self.rejected and rejects is not None and rejects.is_file() else None
         with create_client(options) as client:
-            destination = prepare_destination(
-                client,
-                job.collection,
-                rows,
-                key_columns,
-                model=job.model,
-                table=options.table,
-                definition=job.definition,
-            )
-            collection = destination.collection
-            if destination.is_new and options.table and len(options.key) > 1:
-                destination.notes.append("--key with several columns makes no primary key; --primary-key does")
-            for note in destination.notes:
-                print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
-            read_options = {name: value for name, value in vars(options).items() if name in _CHECKPOINT_OPTIONS}
-            if options.datetimes:  # only then, so that the checkpoints of earlier releases stay valid
-                read_options["datetimes"] = options.datetimes
-            status = source.path.stat()
-            file = [str(source.path.resolve()), status.st_size, status.st_mtime_ns]
-            checkpoint = Checkpoint(
-                [file, collection.id, str(collection.created_at), read_options, key_columns.key, key_columns.edge]
-            )
-            has_created = checkpoint.has_created(now=destination.is_new)
-            if options.restart:
-                checkpoint.restart()
-            done, _ = checkpoint.read()
-            if done:
-                print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
-            writer = BatchWriter(
-                client,
-                destination.model,
-                collection.name,
-                options.on_duplicate,
-                destination.constraints,
-                collection.created_at,
-            )
-            progress = report.Progress(source.name, source.fraction_read)
-            with (
-                self.reject_sink(source.name, is_resumed=done > 0) as reject,
-                _resume_hint(progress),
-                without_foreign_keys(client, collection) if options.defer_foreign_keys else nullcontext(),
-            ):
-                counts = load(
-                    timestamps.apply(destination.chunks(rows)),
-                    key_columns.key_extractor(rows, source, destination),
-                    key_columns.edge_builder(),
-                    writer,
-                    checkpoint,
-                    reject,
-                    lambda current: progress(current.total()),
-                )
-            progress.end()
-            if has_created and destination.definition is not None:
-                destination.definition.apply_schema_and_indexes(client, collection.name)
-            checkpoint.delete()
+            run = FileLoad(client, job, key_columns, timestamps, options, partial(self.reject_sink, source.name))
+            try:
+                counts = run.store(may_stage=True)
+            except UnpublishedError as error:
+                print(escape_controls(f"{source.name}: starting over, row by row: {error}"), file=sys.stderr)
+                del rows.notes[notes_shown:]
+                if rejects_bytes is not None:
+                    os.truncate(rejects, rejects_bytes)
+                counts = run.store(may_stage=False)
         for note in rows.notes[notes_shown:]:  # notes added while loading
             print(escape_controls(f"{source.name}, {note}"), file=sys.stderr)
         print(report.format_summary(source.name, counts, time.monotonic() - started))
         if options.defer_foreign_keys:
             print("The foreign keys are validated in the background: see the state of the schema.", file=sys.stderr)
-        elif counts.rejected and writer.has_met_orphans:
+        elif counts.rejected and run.has_met_orphans:
             print("If rows refer to others that cannot be imported first, use --defer-foreign-keys.", file=sys.stderr)
         return counts
 
@@ -315,17 +238,6 @@ def _make_resolver(options: argparse.Namespace) -> AmbiguityResolver:
                 return choice
 
     return prompt
-
-
-@contextmanager
-def _resume_hint(progress: report.Progress) -> Generator[None]:
-    """Print how to resume if the import is interrupted."""
-    try:
-        yield
-    except BaseException:
-        progress.end()
-        print("Import interrupted. Run the same command again to resume.", file=sys.stderr)
-        raise
 
 
 @contextmanager

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any, Final, NoReturn
 
@@ -15,14 +16,16 @@ from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
 from themis.files.formats import open_reader
 from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.pieces import PieceLoader, encode_batch
 from themis.files.reader import RejectedRow
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis.files.stored_types import restore_types
+from themis.schema.definitions import CollectionDefinition, set_schema
 from themis_server._generated import models
 from themis_server.files.child import convert
 from themis_server.files.child.encrypted import EncryptedUpload
-from themis_server.files.child.staged import StagedLoader
+from themis_server.files.child.staged import PIECE_BYTES, send_piece
 from themis_server.files.child.transport import SocketPairTransport
 from themis_server.files.messages import ChildMessage, CreateStaging, ImportStatus, IngestPiece, Read, or_default
 from themis_server.files.rejects import RejectLog, create_log
@@ -71,6 +74,13 @@ def _raise_ambiguity(unclear: AmbiguousInputError) -> NoReturn:
     raise unclear
 
 
+def _stage(client: ThemisClient, ask: Callable[[ChildMessage], Any], definition: CollectionDefinition) -> str:
+    name: str = ask(CreateStaging(definition.model))
+    if definition.schema is not None:
+        set_schema(client, name, definition.schema)
+    return name
+
+
 class _FileLoader:
     """A file whose format and column types have been detected."""
 
@@ -111,7 +121,7 @@ class _FileLoader:
     ) -> ImportStatus:
         options, rows, naming = self._options, self._rows, self._naming
         model, table = or_default(options.model, None), or_default(options.table, False)
-        stage = (lambda model: ask(CreateStaging(model))) if options.staged is True else None
+        stage = partial(_stage, client, ask) if options.staged is True else None
         duplicates: DuplicatePolicy = or_default(options.on_duplicate, "fail")
         if stage is None:  # a staged collection is new
             restore_types(client, name, rows, naming, duplicates)
@@ -141,8 +151,9 @@ class _FileLoader:
         if stage is None:
             counts = load(chunks, extractor, edges, writer, None, reject, report, self._source.temporary_file)
         else:
-            loader = StagedLoader(self._piece, keys, lambda: ask(IngestPiece()), writer, reject, report)
-            counts = loader.load(build_batch(chunk, extractor, edges) for chunk in chunks)
+            ingest = partial(send_piece, self._piece, keys, lambda: ask(IngestPiece()))
+            loader = PieceLoader(ingest, writer, reject, report, piece_bytes=PIECE_BYTES)
+            counts = loader.load(encode_batch(build_batch(chunk, extractor, edges)) for chunk in chunks)
         progress = self._progress(counts, 1.0)
         if counts.stored_nothing() and (counts.rejected or not self._allows_empty):
             return ImportStatus("failed", progress=progress, error="Nothing was stored: all rows were rejected.")

@@ -202,6 +202,7 @@ public final class Additions {
           Map.entry("getSchemaChange", "0.7"),
           Map.entry("listDownsamplingRules", "0.7"),
           Map.entry("listSchemaChanges", "0.7"),
+          Map.entry("loadEntities", "0.7"),
           Map.entry("search", "0.7"),
           Map.entry("startSchemaChange", "0.7"));
 

@@ -456,6 +456,20 @@ public enum Operation {
       Routing.LEADER,
       false),
 
+  /** Load new entities into a staging collection as sorted files. */
+  LOAD_ENTITIES(
+      "loadEntities",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/load",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Remove all entities of a collection. */
   TRUNCATE_COLLECTION(
       "truncateCollection",
