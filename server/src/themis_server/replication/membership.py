@@ -5,8 +5,9 @@ Placement decides the desired `Members`, and the group's leader gets there one c
     add the new node as a learner -> wait until it has caught up -> one joint change promotes new voters and demotes
     departing ones -> remove learners that are no longer wanted
 
-A departing leader first transfers leadership to a remaining voter. Each step is computed from the active configuration
-alone, so a new leader continues where the previous one stopped.
+A departing leader first transfers leadership to a remaining voter, so that its own vote goes in that joint change too.
+Otherwise it would vote beside its replacement for a while, and their rack could hold half of the votes. Each step is
+computed from the active configuration alone, so a new leader continues where the previous one stopped.
 """
 
 from __future__ import annotations
@@ -108,6 +109,8 @@ def next_step(
     }
     if not current >= desired.voters - voters:
         return None
+    if me not in desired.voters and (successor := best_successor(me, voters & current, progress)) is not None:
+        return LeaderTransfer(successor)
     items: list[tuple[ChangeKind, int]] = [("add_voter", member) for member in sorted(desired.voters - voters)]
     for member in sorted((voters | learners) - desired.voters - {me}):
         if member not in desired.all:

@@ -84,6 +84,12 @@ def step(
         pytest.param(
             state(1, 2), members(2, learners=(1,)), LeaderTransfer(2), id="a leader that is to follow hands over"
         ),
+        pytest.param(
+            state(1, 2, 3, learners=(4,)),
+            members(2, 3, 4),
+            LeaderTransfer(2),
+            id="a leader never votes beside its replacement if another voter can lead",
+        ),
         pytest.param(state(1, 2, outgoing=(1, 3)), members(1, 2), MembershipChange(()), id="a joint phase is left"),
         pytest.param(state(1, 2, 3), members(), None, id="a group without voters is nobody's wish"),
     ],
