@@ -49,3 +49,23 @@ def test_it_waits_until_the_metadata_has_its_voters_again(monkeypatch: pytest.Mo
 
     assert main(["replace-node", "a", "--yes", "--wait"]) == 0
     assert left == []
+
+
+def test_it_does_not_wait_for_voters_that_would_crowd_the_successors_rack(monkeypatch: pytest.MonkeyPatch) -> None:
+    counts = [5, 3]
+    nodes = [
+        {"node_id": f"n{n}", "datacenter": "dc1", "rack": rack, "kind": "data", "state": "up"}
+        for n, rack in enumerate("aaabc")
+    ]
+
+    def request(_client: Client, _method: str, path: str) -> object:
+        if path.endswith("/metadata"):
+            return {"replicas": [{"node_id": f"n{n}", "role": "voter"} for n in range(counts.pop(0))]}
+        return DOWN | {"items": nodes, "replicas": 3}
+
+    monkeypatch.setattr(Client, "request", request)
+    for other_wait in ("until_up", "until_replicated", "until_safe_to_restart"):
+        monkeypatch.setattr(waiting, other_wait, lambda *_: None)
+
+    assert main(["replace-node", "n0", "--yes", "--wait"]) == 0
+    assert counts == []

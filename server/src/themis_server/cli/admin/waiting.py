@@ -117,8 +117,21 @@ def metadata_voters(client: Client) -> int:
 
 
 def until_metadata_voters(client: Client, options: argparse.Namespace, count: int) -> None:
-    """Wait until the metadata has `count` voters again."""
-    poll(options, lambda: f"the metadata has fewer than {count} voters" if metadata_voters(client) < count else "")
+    """Wait until the metadata has `count` voters again, unless a node's new rack makes fewer the safer choice."""
+    from themis_server.metadata.failure_domains import Domain, FailureDomains  # slow to import, and only needed here
+
+    def pending() -> str:
+        if (voters := metadata_voters(client)) >= count:
+            return ""
+        nodes = client.get("/api/admin/nodes")["items"]
+        domains = FailureDomains(
+            {node["node_id"]: Domain(node["datacenter"], node["rack"]) for node in nodes},
+            (node["node_id"] for node in nodes if (node["kind"], node["state"]) == ("data", "up")),
+        )
+        is_safer = domains.best_survival(voters) > domains.best_survival(count)
+        return "" if is_safer else f"the metadata has fewer than {count} voters"
+
+    poll(options, pending)
 
 
 def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:

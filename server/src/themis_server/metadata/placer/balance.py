@@ -1,11 +1,12 @@
-"""Rebalances replicas: out of racks shared by two voters of a shard, then from the most to the least loaded nodes.
+"""Rebalances replicas: out of crowded racks and datacenters, then from the most to the least loaded nodes.
 
-A move either separates two voters or evens out two replica counts, and never undoes one for the other. Balancing
-therefore terminates, and a new node costs no more moves than the replicas it ends up with.
+A move either lowers a shard's `Crowding`, or evens out two replica counts without raising it. Balancing therefore
+terminates, and a new node costs no more moves than the replicas it ends up with.
 """
 
 from __future__ import annotations
 
+from themis_server.metadata.failure_domains import Domain
 from themis_server.metadata.placer.draft import Draft, with_replica_moved
 from themis_server.metadata.topology import Shard
 
@@ -15,9 +16,7 @@ def balance(draft: Draft) -> None:
     cluster = draft.cluster
     if draft.moves <= 0 or _any_voter_down(draft):
         return
-    # An under-replicated shard awaits more nodes; meanwhile it moves only between the processes of a machine.
-    complete = [shard for shard in draft.settled if len(cluster.voters[shard.group]) >= cluster.topology.replicas]
-    _spread_racks(draft, complete)
+    _spread(draft)
     if draft.moves > 0 and len(cluster.targets) > 1:
         _balance_load(draft)
 
@@ -27,26 +26,24 @@ def _any_voter_down(draft: Draft) -> bool:
     return bool(down) and any(down & shard.voters for shard in draft.cluster.topology.shards)
 
 
-def _spread_racks(draft: Draft, complete: list[Shard]) -> None:
+def _spread(draft: Draft) -> None:
+    """Move voters out of crowded failure domains, first those of shards that a loss would stop."""
     cluster = draft.cluster
-    for shard in complete:
+    crowding = {shard.group: cluster.domains.crowding(cluster.voters[shard.group]) for shard in draft.settled}
+    for shard in sorted(draft.settled, key=lambda shard: crowding[shard.group].excess, reverse=True):
         if draft.moves <= 0:
             return
-        crowded, _ = cluster.colocation(cluster.voters[shard.group])
-        if not crowded or len(shard.voters) - crowded >= cluster.rack_count or not draft.is_unchanged(shard):
+        if not any(crowding[shard.group].urgent) or not draft.is_unchanged(shard):
             continue
-        # Prefer to move a follower, to a rack with no other voter of the shard.
-        for source in sorted(
-            shard.voters - {shard.pinned}, key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id])
-        ):
-            others = shard.voters - {source}
-            target = cluster.best_target(shard.node_ids, others)
-            if target is None or cluster.colocation({*others, target})[0] >= crowded:
-                continue
-            if draft.change(
-                shard, with_replica_moved(shard, source, target), f"{source} shares a rack, {target} does not"
-            ):
-                break
+        voters = cluster.voters[shard.group]
+        sources = sorted(
+            voters - {shard.pinned},
+            key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id], node_id),
+        )
+        if move := cluster.spreading_move(voters, shard.node_ids, sources):
+            source, target = move
+            reason = f"{source} shares its rack or datacenter with more voters than {target} does"
+            draft.change(shard, with_replica_moved(shard, source, target), reason)
 
 
 def _balance_load(draft: Draft) -> None:
@@ -80,21 +77,22 @@ def _least_loaded(draft: Draft) -> list[str]:
     """Return the least loaded node of each rack, and of each machine with several processes, by ascending load."""
     cluster = draft.cluster
     divided = {machine for node_id, machine in cluster.machines.items() if machine != node_id}
-    found: dict[tuple[str, str] | str, str] = {}
+    found: dict[Domain | str, str] = {}
     for node in sorted(cluster.targets, key=lambda node: (cluster.load[node.node_id], node.node_id)):
         machine = cluster.machines[node.node_id]
-        found.setdefault(machine if machine in divided else cluster.racks[node.node_id], node.node_id)
+        found.setdefault(machine if machine in divided else cluster.domains.racks[node.node_id], node.node_id)
     return list(found.values())
 
 
 def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
-    """Move a replica to the first target with at least two fewer replicas, unless rack diversity suffers."""
+    """Move a replica to the first target with at least two fewer replicas, unless that crowds the voters."""
     cluster = draft.cluster
     if not draft.is_unchanged(shard):
         return False
-    others = [cluster.racks[node_id] for node_id in cluster.voters[shard.group] if node_id != source]
-    shared_now = _shares(cluster.racks[source], others)
-    occupied = cluster.machines_of(cluster.voters[shard.group] - {source})
+    others = cluster.voters[shard.group] - {source}
+    crowding = cluster.domains.crowding(cluster.voters[shard.group])
+    occupied = cluster.machines_of(others)
+    # An under-replicated shard awaits more nodes; meanwhile it moves only between the processes of a machine.
     is_complete = len(cluster.voters[shard.group]) >= cluster.topology.replicas
     for target in targets:
         if cluster.load[source] - cluster.load[target] < 2:
@@ -102,16 +100,11 @@ def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
         machine = cluster.machines[target]
         if machine in occupied or not (is_complete or machine == cluster.machines[source]):
             continue
-        if _shares(cluster.racks[target], others) > shared_now or target in shard.node_ids:
+        if target in shard.node_ids or cluster.domains.crowding(others | {target}) > crowding:
             continue
         if draft.change(shard, with_replica_moved(shard, source, target), f"{target} has fewer replicas than {source}"):
             return True
     return False
-
-
-def _shares(rack: tuple[str, str], others: list[tuple[str, str]]) -> tuple[bool, bool]:
-    """Return whether another voter is in the same rack, and whether one is in the same datacenter."""
-    return rack in others, any(rack[0] == other[0] for other in others)
 
 
 def _leads(draft: Draft, shard: Shard, node_id: str) -> bool:

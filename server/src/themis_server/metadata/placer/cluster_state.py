@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 
 import msgspec
 
 from themis_server.ids import machine_of
+from themis_server.metadata.failure_domains import Crowding, FailureDomains
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.metadata.transitions import may_hold_voters
 
@@ -67,9 +68,8 @@ class ClusterState:
         self.leaders = self._leaders()
         self.load = Counter(replica.node_id for shard in topology.shards for replica in shard.replicas)
         self.targets = [node for node in topology.nodes if self.accepts_voters(node)]
-        self.racks = {node.node_id: (node.datacenter, node.rack) for node in topology.nodes}
+        self.domains = FailureDomains.of(topology)
         self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
-        self.rack_count = len({self.racks[node.node_id] for node in self.targets})
         self.voters = {shard.group: shard.voters for shard in topology.shards}
 
     def _leaders(self) -> dict[int, NodeReport]:
@@ -184,27 +184,59 @@ class ClusterState:
         taken, occupied = set(holding), self.machines_of(voters)
         return [n.node_id for n in self.targets if n.node_id not in taken and self.machines[n.node_id] not in occupied]
 
-    def colocation(self, voters: Iterable[str]) -> tuple[int, int]:
-        """Return how many voters share a rack with another, and how many a datacenter; lower is better."""
-        racks = [self.racks[node_id] for node_id in voters if node_id in self.racks]
-        return len(racks) - len(set(racks)), len(racks) - len({datacenter for datacenter, _ in racks})
-
-    def best_target(self, holding: Iterable[str], voters: Iterable[str]) -> str | None:
-        """Return the best node for another voter, preferring a new rack, then a new datacenter, then low load.
+    def best_target(self, holding: Iterable[str], voters: Collection[str], size: int | None = None) -> str | None:
+        """Return the best node for another voter: by its failure domains, then by low load.
 
         Args:
             holding: The nodes that already have a replica of the shard; they are excluded.
             voters: The shard's other voters.
+            size: How many voters it will have, if it gets more than this one.
         """
-        others = list(voters)
-        racks = Counter(self.racks[node_id] for node_id in others if node_id in self.racks)
-        datacenters = Counter(rack[0] for rack in racks.elements())
+        ranks, racks = self.domains.ranks(voters, size), self.domains.racks
+        return min(
+            self.candidates(holding, voters),
+            key=lambda node_id: (ranks[racks[node_id]], self.load[node_id], node_id),
+            default=None,
+        )
 
-        def cost(node_id: str) -> tuple[int, int, int, str]:
-            rack = self.racks[node_id]
-            return racks[rack], datacenters[rack[0]], self.load[node_id], node_id
+    def should_wait(self, old_voters: Collection[str], new_voters: Collection[str]) -> bool:
+        """Return whether a change would make a further loss fatal while a node that may prevent that is starting."""
+        return self.domains.survival(new_voters) < self.domains.survival(old_voters) and any(
+            node.kind == "data" and node.state != "leaving" and not self.is_stuck(node.node_id)
+            for node in self.topology.nodes
+            if not self.is_alive(node.node_id)
+        )
 
-        return min(self.candidates(holding, others), key=cost, default=None)
+    def most_dispensable(self, group: int, voters: Collection[str], among: Iterable[str], size: int) -> str:
+        """Return the voter to remove next on a group's way down to `size`. The leader goes only to survive more."""
+
+        def worth(node_id: str) -> tuple[bool, tuple[int, int], bool, Crowding, int, str]:
+            left = self.domains.crowding([other for other in voters if other != node_id], size)
+            leads = node_id == self.leaders[group].node_id
+            return self.is_alive(node_id), left.excess, leads, left, -self.load[node_id], node_id
+
+        return min(among, key=worth)
+
+    def spreading_move(
+        self, voters: frozenset[str], holding: Collection[str], sources: Iterable[str]
+    ) -> tuple[str, str] | None:
+        """Return the source and the target of the move that best spreads a group's voters; None if none is needed.
+
+        Args:
+            voters: The group's voters.
+            holding: The nodes that cannot be the target.
+            sources: The voters that may move, the preferred ones first.
+        """
+        domains = self.domains
+        least, best = domains.crowding(voters).urgent, None
+        if least <= domains.least_crowding(len(voters)).urgent:
+            return None
+        for source in sources:
+            others = voters - {source}
+            target = self.best_target(holding, others)
+            if target is not None and (crowding := domains.crowding(others | {target}).urgent) < least:
+                least, best = crowding, (source, target)
+        return best
 
 
 def voters_of(replicas: Iterable[ReplicaPlacement]) -> list[str]:

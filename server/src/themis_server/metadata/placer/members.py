@@ -14,12 +14,16 @@ _FAULT_TOLERANT_VOTERS: Final = 3
 
 
 def plan_members(draft: Draft) -> None:
-    """Draft the next membership step: an odd number of voters spread over racks, all other nodes learners.
+    """Draft the next membership step: an odd number of voters spread over failure domains, the others learners.
 
     Voters keep their role while their nodes stay. A voter that is draining or has been down too long is replaced if
     another node is available; if none is, a draining voter is demoted provided that three others remain, or that the
     replication factor is below three, so that a cluster can shrink to one node. No live voter is demoted while another
     is down. Nodes that left the topology are removed.
+
+    There are fewer voters than nodes allow if only that survives the loss of any rack or datacenter: with three nodes
+    in one rack and one in each of two others, three do, and five do not. They still tolerate as many failed nodes as
+    the shards.
     """
     cluster = draft.cluster
     topology = cluster.topology
@@ -37,13 +41,20 @@ def plan_members(draft: Draft) -> None:
     most = cluster.settings.voters_max
     least = _odd(min(_FAULT_TOLERANT_VOTERS, topology.replicas, most, len(cluster.machines_of(voters) | spare)))
     wanted = max(_odd(min(most, len(cluster.machines_of(set(voters) - leaving) | spare))), least)
-    if (missing := wanted - len(staying) - len(spare)) > 0:
-        # No replacement is available for these yet.
-        staying += [node_id for node_id in outgoing if cluster.machines[node_id] not in spare][:missing]
+    lost = {node_id for node_id in voters if cluster.needs_replacement(node_id)}
+
+    def kept(size: int) -> list[str]:
+        # Outgoing voters stay while no replacement is available for them.
+        missing = max(size - len(staying) - len(spare), 0)
+        return staying + [node_id for node_id in outgoing if cluster.machines[node_id] not in spare][:missing]
+
+    fewest = min(wanted, max(_FAULT_TOLERANT_VOTERS, _odd(topology.replicas)))
+    best = {size: _spread(cluster, _resize(cluster, kept(size), size)) for size in range(wanted, fewest - 1, -2)}
+    size = max(best, key=lambda size: (cluster.domains.survival(best[size], lost), size))
     if any_down:
-        chosen = _choose_voters(draft, staying, max(wanted, len(staying)))
+        chosen = _resize(cluster, kept(size), max(size, len(kept(size))))
     else:
-        chosen = _spread_racks(draft, _choose_voters(draft, staying, wanted))
+        chosen = voters if cluster.should_wait(voters, best[size]) else best[size]
     replicas = tuple(
         ReplicaPlacement(node.node_id, "voter" if node.node_id in chosen else "learner") for node in topology.nodes
     )
@@ -71,33 +82,21 @@ def _odd(number: int) -> int:
     return number - 1 if number and number % 2 == 0 else number
 
 
-def _choose_voters(draft: Draft, staying: list[str], wanted: int) -> list[str]:
-    cluster = draft.cluster
-    leader = cluster.leaders[GROUP].node_id
+def _resize(cluster: ClusterState, staying: list[str], size: int) -> list[str]:
+    """Remove or add voters until there are `size`, as far as nodes allow."""
     chosen = list(staying)
-
-    def worth(node_id: str) -> tuple[bool, bool, int, int, str]:
-        racks, datacenters = cluster.colocation(other for other in chosen if other != node_id)
-        return cluster.is_alive(node_id), node_id == leader, racks, datacenters, node_id
-
-    while len(chosen) > wanted:
-        chosen.remove(min(chosen, key=worth))
-    while len(chosen) < wanted:
-        node_id = cluster.best_target(chosen, chosen)
-        if node_id is None:
-            break
+    while len(chosen) > size:
+        chosen.remove(cluster.most_dispensable(GROUP, chosen, chosen, size))
+    while len(chosen) < size and (node_id := cluster.best_target(chosen, chosen, size)):
         chosen.append(node_id)
     return chosen
 
 
-def _spread_racks(draft: Draft, chosen: list[str]) -> list[str]:
-    """Replace one voter that shares a rack, if a node is available in a rack without voters."""
-    cluster = draft.cluster
-    crowded, _ = cluster.colocation(chosen)
+def _spread(cluster: ClusterState, chosen: list[str]) -> list[str]:
+    """Replace voters in crowded failure domains, the leader last. Every node has the metadata, so nothing is copied."""
     leader = cluster.leaders[GROUP].node_id
-    for outgoing in sorted(chosen) if crowded else ():
-        others = [node_id for node_id in chosen if node_id != outgoing]
-        target = cluster.best_target(chosen, others)
-        if outgoing != leader and target is not None and cluster.colocation([*others, target])[0] < crowded:
-            return [*others, target]
-    return chosen
+    voters = frozenset(chosen)
+    while move := cluster.spreading_move(voters, voters, sorted(voters, key=lambda one: (one == leader, one))):
+        source, target = move
+        voters = voters - {source} | {target}
+    return sorted(voters)

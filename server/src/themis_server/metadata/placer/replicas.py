@@ -71,7 +71,7 @@ def grow(draft: Draft) -> None:
             wanted -= 1
         added: list[str] = []
         while len(shard.voters) + len(added) < wanted:
-            node_id = cluster.best_target([*shard.node_ids, *added], [*shard.voters, *added])
+            node_id = cluster.best_target([*shard.node_ids, *added], [*shard.voters, *added], wanted)
             assert node_id is not None
             added.append(node_id)
         if added:
@@ -96,14 +96,14 @@ def drain(draft: Draft) -> None:
             if cluster.leaders[shard.group].node_id == replica.node_id and _another_can_lead(draft, shard, leaving):
                 continue
             target = cluster.best_target(shard.node_ids, shard.voters - {replica.node_id})
-            if target is not None:
+            if target and not cluster.should_wait(shard.voters, shard.voters - {replica.node_id} | {target}):
                 replicas = with_replica_moved(shard, replica.node_id, target)
                 if draft.change(shard, replicas, f"{replica.node_id} is drained, {target} takes over"):
                     break
 
 
 def shrink(draft: Draft) -> None:
-    """Remove voters above the replication factor: down ones first, then those on shared racks and loaded nodes.
+    """Remove voters above the replication factor: down ones first, then those in crowded domains, on loaded nodes.
 
     Down voters are removed in a step of their own, before any live one.
     """
@@ -112,19 +112,12 @@ def shrink(draft: Draft) -> None:
     for shard in draft.settled:
         if len(cluster.voters[shard.group]) <= wanted:
             continue
-        leader = cluster.leaders[shard.group].node_id
         keep = sorted(shard.voters)
         living = sum(map(cluster.is_alive, keep))
         least = wanted if living == len(keep) else max(wanted, living)
         while len(keep) > least:
-
-            def worth(node_id: str, keep: list[str] = keep, leader: str = leader) -> tuple[bool, bool, int, int, int]:
-                others = [other for other in keep if other != node_id]
-                racks, datacenters = cluster.colocation(others)
-                return cluster.is_alive(node_id), node_id == leader, racks, datacenters, -cluster.load[node_id]
-
             spare = [node_id for node_id in keep if node_id != shard.pinned or not cluster.is_alive(node_id)]
-            keep.remove(min(spare, key=worth))
+            keep.remove(cluster.most_dispensable(shard.group, keep, spare, wanted))
         placements = tuple(
             replica for replica in shard.replicas if replica.role == "learner" or replica.node_id in keep
         )
@@ -142,7 +135,7 @@ def pin(draft: Draft) -> None:
             (
                 cluster.machines.get(voter) != cluster.machines[shard.pinned],
                 cluster.is_alive(voter),
-                cluster.colocation(shard.voters - {voter} | {shard.pinned}),
+                cluster.domains.crowding(shard.voters - {voter} | {shard.pinned}),
                 -cluster.load[voter],
                 voter,
             )
