@@ -9776,6 +9776,22 @@ components:
         checking_constraints:
           type: boolean
           description: True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing.
+        failure_domains:
+          type: array
+          description: What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7.
+          items: {$ref: '#/components/schemas/FailureDomain'}
+    FailureDomain:
+      type: object
+      description: A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0.
+      required: [datacenter, groups_lost, groups]
+      properties:
+        datacenter: {type: string, description: The datacenter.}
+        rack: {type: string, description: The rack; missing for the whole datacenter.}
+        groups_lost: {description: How many groups would have no majority without it and the nodes that are down already., $ref: '#/components/schemas/Count'}
+        groups:
+          type: array
+          description: The first 100 of those groups.
+          items: {type: string, description: 'A shard id, or `metadata`.'}
     ReplicaCounts:
       type: object
       description: The replicas that a node holds.

@@ -46,6 +46,16 @@ groups:
         annotations:
           summary: "{{ $value }} groups cannot tolerate another failure."
           runbook: docs/operate/monitoring.md#themisquorumatrisk
+      - alert: ThemisFailureDomainAtRisk
+        # With fewer than three racks or datacenters, no placement survives the loss of each.
+        expr: >-
+          max by (job, level, domain) (themis_groups_lost_with_domain) > 0
+          and on (job, level) count by (job, level) (max by (job, level, domain) (themis_groups_lost_with_domain)) >= 3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of {{ $labels.level }} {{ $labels.domain }} would stop {{ $value }} groups; themis-admin status names them."
+          runbook: docs/operate/monitoring.md#themisfailuredomainatrisk
       - alert: ThemisUnavailable
         # A failover is over within a minute; a longer window would still count its errors. Load balancers poll getReady.
         expr: >-

@@ -44,6 +44,33 @@ tests:
               summary: 9 groups cannot tolerate another failure.
               runbook: docs/operate/monitoring.md#themisquorumatrisk
 
+  - name: one of three racks holds a majority, and a sole datacenter is no risk to report
+    interval: 1m
+    input_series:
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-1", level="rack", domain="dc1/a"}'
+        values: "2x40"
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-1", level="rack", domain="dc1/b"}'
+        values: "0x40"
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-1", level="rack", domain="dc1/c"}'
+        values: "0x40"
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-1", level="datacenter", domain="dc1"}'
+        values: "9x40"
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-2", level="datacenter", domain="dc1"}'
+        values: "9x40"
+      - series: 'themis_groups_lost_with_domain{job="themis", instance="node-3", level="datacenter", domain="dc1"}'
+        values: "9x40"
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ThemisFailureDomainAtRisk
+        exp_alerts: []
+      - eval_time: 35m
+        alertname: ThemisFailureDomainAtRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis, level: rack, domain: dc1/a}
+            exp_annotations:
+              summary: The loss of rack dc1/a would stop 2 groups; themis-admin status names them.
+              runbook: docs/operate/monitoring.md#themisfailuredomainatrisk
+
   - name: a failover is not an outage
     interval: 15s
     input_series:

@@ -25,7 +25,7 @@ RULES = DEPLOY / "prometheus" / "themis.rules.yml"
 SPECS = {spec.name: spec for spec in ALL_METRICS}
 OF_PROMETHEUS = {"job", "instance"}
 FUNCTIONS = {"rate", "increase", "sum", "min", "max", "histogram_quantile", "predict_linear", "time", "by", "without"}
-FUNCTIONS |= {"avg", "max_over_time", "label_values"}
+FUNCTIONS |= {"avg", "max_over_time", "label_values", "count", "on"}
 
 
 def rules() -> list[dict[str, Any]]:

@@ -2,10 +2,12 @@ import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { call } from "@/api/call";
 import { nodesQuery, statusQuery } from "@/api/cluster";
+import { Health } from "@/ui/Health";
 import { Hint, Row } from "@/ui/layout";
 import { counted } from "@/values/format";
 import { Backups } from "./Backups";
 import { Encryption } from "./Encryption";
+import { lossesOf } from "./losses";
 import { Nodes } from "./Nodes";
 import { Rebalancing } from "./Rebalancing";
 import { Shards } from "./Shards";
@@ -33,6 +35,15 @@ export default function TopologyPage() {
                     </Hint>
                 )}
             </Row>
+            {data?.failure_domains && data.nodes.total > 1 && (
+                <Row sx={{ columnGap: 2 }}>
+                    {lossesOf(data.failure_domains).map(({ isSurvived, text }) => (
+                        <Health key={text} is={isSurvived ? "healthy" : "degraded"}>
+                            {text}
+                        </Health>
+                    ))}
+                </Row>
+            )}
             <Nodes query={nodes} shards={shards.data?.items ?? []} />
             <Shards query={shards} nodes={nodes.data ?? []} />
             <Rebalancing

@@ -210,6 +210,7 @@ export type {
   DownsamplingRule,
   Duplicate,
   EdgeDefinition,
+  FailureDomain,
   FieldSample,
   Figures,
   FileExport,

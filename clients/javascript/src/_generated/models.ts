@@ -4202,6 +4202,27 @@ export interface MetadataStatus {
   readonly members: readonly Replica[];
 }
 
+/**
+ * A rack or a whole datacenter. The cluster survives its loss if `groups_lost`
+ * is 0.
+ */
+export interface FailureDomain {
+  /** The datacenter. */
+  readonly datacenter: string;
+
+  /** The rack; missing for the whole datacenter. */
+  readonly rack?: string;
+
+  /**
+   * How many groups would have no majority without it and the nodes that are
+   * down already.
+   */
+  readonly groups_lost: number;
+
+  /** The first 100 of those groups. */
+  readonly groups: readonly string[];
+}
+
 /** The state of the cluster. */
 export interface ClusterStatus {
   /** Its name. */
@@ -4265,6 +4286,12 @@ export interface ClusterStatus {
    * loss; otherwise missing.
    */
   readonly checking_constraints?: boolean;
+
+  /**
+   * What the loss of each datacenter and each rack with data nodes would stop;
+   * missing before 0.7.
+   */
+  readonly failure_domains?: readonly FailureDomain[];
 }
 
 /** The replicas that a node holds. */

@@ -56,6 +56,7 @@ import type {
   Dropped,
   Duplicate,
   EntityList,
+  FailureDomain,
   FieldSample,
   FileExport,
   FileImport,
@@ -1011,6 +1012,13 @@ export const isMetadataStatus: Shape<MetadataStatus> = record<MetadataStatus>({
   members: list(isReplica),
 });
 
+export const isFailureDomain: Shape<FailureDomain> = record<FailureDomain>({
+  datacenter: text,
+  rack: optional(text),
+  groups_lost: integer,
+  groups: list(text),
+});
+
 export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   cluster: text,
   node_id: text,
@@ -1026,6 +1034,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   unreachable: optional(list(isUnreachableNode)),
   shards_without_keys: optional(list(text)),
   checking_constraints: optional(flag),
+  failure_domains: optional(list(isFailureDomain)),
 });
 
 export const isReplicaCounts: Shape<ReplicaCounts> = record<ReplicaCounts>({

@@ -97,6 +97,7 @@ __all__ = [
     "EntityList",
     "ExportFormat",
     "ExportRequest",
+    "FailureDomain",
     "FieldSample",
     "Figures",
     "FileExport",
@@ -3835,6 +3836,22 @@ class MetadataStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     """The desired members of its group; empty with etcd."""
 
 
+class FailureDomain(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0."""
+
+    datacenter: str
+    """The datacenter."""
+
+    rack: str | None = None
+    """The rack; missing for the whole datacenter."""
+
+    groups_lost: int
+    """How many groups would have no majority without it and the nodes that are down already."""
+
+    groups: list[str]
+    """The first 100 of those groups."""
+
+
 class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The state of the cluster."""
 
@@ -3879,6 +3896,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     checking_constraints: bool | None = None
     """True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing."""
+
+    failure_domains: list[FailureDomain] | None = None
+    """What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7."""
 
 
 class ReplicaCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):

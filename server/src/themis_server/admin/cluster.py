@@ -13,6 +13,7 @@ from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
+from themis_server._generated.placement import shard_name
 from themis_server.admin.node_status import (
     STATUS,
     TRANSFER,
@@ -34,6 +35,7 @@ from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import machine_of
 from themis_server.jobs.record import Job
 from themis_server.metadata import transitions
+from themis_server.metadata.failure_domains import Domain, FailureDomains, voters_by_group
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus
 from themis_server.statemachine.meta import GROUP
@@ -91,6 +93,8 @@ class ClusterState(NamedTuple):
     repaired_ms: dict[str, int]
     """When each node that has repaired damaged data last did so."""
     unreachable: tuple[Unreachable, ...]
+    losses: dict[Domain, list[str]]
+    """For each rack and datacenter, the groups that would have no majority without it."""
     is_checking_constraints: bool = False
 
 
@@ -160,6 +164,9 @@ class ClusterOperations:
         unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
         metadata = self._metadata()
         findings = list(_findings(topology, metadata, nodes, unresponsive, shards, unsettled, lagging))
+        domains, voters = FailureDomains.of(topology), self._active_voters(topology)
+        findings += _spread_findings(topology, domains, voters)
+        down = {node_id for node_id, state in nodes.items() if state.health == "down"}.union(unresponsive)
         reports = [status.constraints for status in statuses.values() if status is not None]
         if is_checking := any(report.is_checking for report in reports):
             findings.append("constraints are being rebuilt after a recovery: writes of new unique values may fail")
@@ -181,6 +188,7 @@ class ClusterOperations:
             },
             findings=tuple(findings),
             unreachable=self._unreachable(statuses),
+            losses=domains.losses(voters, down),
             is_checking_constraints=is_checking,
         )
 
@@ -330,6 +338,13 @@ class ClusterOperations:
 
     # Helpers
 
+    def _active_voters(self, topology: Topology) -> dict[str, frozenset[str]]:
+        """Return the voters of the groups that requests need; a replica that is still being copied does not vote."""
+        return {
+            METADATA if group == GROUP else shard_name(group): self._standing.interim_voters(group) or desired
+            for group, desired in voters_by_group(topology).items()
+        }
+
     async def _voting_groups(self, node_id: str, *, force: bool) -> tuple[list[str], list[str]]:
         """Return the groups in which a node votes, and those for which no leader responded.
 
@@ -449,19 +464,20 @@ class ClusterOperations:
         return state._replace(health="degraded") if is_unused else state
 
     def _best_target(self, topology: Topology, shard_id: str, source: str) -> str:
-        """Return the best node for a replica, preferring healthy nodes, then an unused rack, then few replicas."""
+        """Return the best node for a replica, preferring healthy nodes, then failure domains, then few replicas."""
         shard = topology.shard(shard_id)
         if shard is None:
             raise _shard_not_found(shard_id)
         voting = source in shard.voters
         others = [node for node in topology.nodes if node.node_id in shard.node_ids and node.node_id != source]
-        racks = {(node.datacenter, node.rack) for node in others}
+        domains = FailureDomains.of(topology)
+        ranks = domains.ranks((shard.voters if voting else shard.node_ids) - {source})
         machines = {machine_of(node.node_id) for node in others}
         held = {
             node.node_id: sum(node.node_id in other.node_ids for other in topology.shards) for node in topology.nodes
         }
         ranked = sorted(
-            (self._standing.health(node.node_id).health != "healthy", (node.datacenter, node.rack) in racks,
+            (self._standing.health(node.node_id).health != "healthy", ranks[domains.racks[node.node_id]],
              held[node.node_id], node.node_id)
             for node in topology.nodes
             if node.state == "up"
@@ -542,6 +558,20 @@ def _findings(
     if lagging:
         groups = _format_groups(lagging, "group")
         yield f"{groups} with a voter that is far behind: stop no other node until it has caught up"
+
+
+def _spread_findings(topology: Topology, domains: FailureDomains, voters: Mapping[str, frozenset[str]]) -> list[str]:
+    """Report the groups that survive less than the nodes allow. Having too few racks is a choice, not a problem."""
+    if len({node.version for node in topology.nodes}) > 1:
+        return []  # an older coordinator may not move them, and scripts wait for a clean status between restarts
+    best = {size: domains.best_survival(size) for size in set(map(len, voters.values()))}
+    exposed = [name for name, held in voters.items() if domains.survival(held) < best[len(held)]]
+    if not exposed:
+        return []
+    return [
+        f"{_format_groups(exposed, 'group')} with too many voters in one rack or datacenter to survive its loss: "
+        "they are spread out while all nodes are healthy"
+    ]
 
 
 def _format_groups(shard_ids: Iterable[str], kind: str) -> str:

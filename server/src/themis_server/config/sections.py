@@ -92,7 +92,7 @@ class Node(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         ),
     ] = "./data"
     datacenter: Annotated[
-        str, Meta(pattern=NAME_PATTERN, description="Datacenter of this node, shown in the topology.")
+        str, Meta(pattern=NAME_PATTERN, description="Datacenter of this node. Replicas are spread over datacenters.")
     ] = "dc1"
     rack: Annotated[
         str,

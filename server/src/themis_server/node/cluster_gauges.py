@@ -13,7 +13,8 @@ from typing import Protocol
 
 from themis_server.clock import Clock
 from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import ReplicaPlacement, Topology
+from themis_server.metadata.failure_domains import FailureDomains, voters_by_group
+from themis_server.metadata.topology import Topology
 from themis_server.node.group_stats import GroupStats
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.metrics import Counter, Family, Gauge
@@ -206,6 +207,15 @@ class ClusterGauges:
             at_risk, lost = count_groups_at_risk(topology, down)
             metrics.groups_at_risk.set(at_risk)
             metrics.groups_without_majority.set(lost)
+            self._update_losses(topology, down)
+
+    def _update_losses(self, topology: Topology, down: frozenset[str]) -> None:
+        family = self._instruments.groups_lost_with_domain
+        for known, _ in list(family.children()):
+            family.forget(*known)
+        for (datacenter, rack), groups in FailureDomains.of(topology).losses(voters_by_group(topology), down).items():
+            labels = ("rack", f"{datacenter}/{rack}") if rack else ("datacenter", datacenter)
+            family.labels(*labels).set(len(groups))
 
     def _disconnected(self, topology: Topology) -> frozenset[str]:
         """Return the nodes without a Raft stream; a metadata group without a quorum cannot mark nodes down."""
@@ -286,13 +296,7 @@ def count_groups_at_risk(topology: Topology, down: frozenset[str]) -> tuple[int,
         down: The ids of the nodes that are down.
     """
     at_risk = lost = 0
-    owners = topology.owners
-    groups: list[tuple[ReplicaPlacement, ...]] = [
-        shard.replicas for shard in topology.shards if shard.shard_id in owners
-    ]
-    groups.append(topology.metadata)
-    for group in groups:
-        voters = [replica.node_id for replica in group if replica.role == "voter"]
+    for voters in voters_by_group(topology).values():
         alive = sum(voter not in down for voter in voters)
         if alive == len(voters):
             continue

@@ -56,6 +56,7 @@ class ClusterInstruments:
         self.node_degraded: Final = gauge(cluster_definitions.NODE_DEGRADED).labels()
         self.shards: Final = gauge(cluster_definitions.SHARDS).labels()
         self.groups_at_risk: Final = gauge(cluster_definitions.GROUPS_AT_RISK).labels()
+        self.groups_lost_with_domain: Final = gauge(cluster_definitions.GROUPS_LOST_WITH_DOMAIN)
         self.groups_without_majority: Final = gauge(cluster_definitions.GROUPS_WITHOUT_MAJORITY).labels()
         self.coordinator: Final = gauge(cluster_definitions.COORDINATOR).labels()
         self.metadata_refused: Final = gauge(cluster_definitions.METADATA_REFUSED).labels()

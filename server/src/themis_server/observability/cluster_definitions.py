@@ -201,6 +201,13 @@ GROUPS_WITHOUT_MAJORITY: Final = MetricSpec(
     "Groups in the whole cluster that cannot accept writes because too many voters are down or disconnected from "
     "this node; a partitioned node counts all groups.",
 )
+GROUPS_LOST_WITH_DOMAIN: Final = MetricSpec(
+    "themis_groups_lost_with_domain",
+    Kind.GAUGE,
+    "Groups in the whole cluster that would have no majority without a failure domain and the nodes that are down "
+    "already, once the moves in progress are done. `level` is datacenter or rack; a rack is named DATACENTER/RACK.",
+    ("level", "domain"),
+)
 COORDINATOR: Final = MetricSpec(
     "themis_coordinator", Kind.GAUGE, "1 on the one node that runs the placement controller, otherwise 0."
 )

@@ -10,12 +10,12 @@ import pytest
 
 from server.tests.unit.clustered import NAMES, RAFT, READER, Clustered, metadata_unavailable, node
 from server.tests.unit.inprocess import refused
-from themis_server.admin.cluster import MetadataState
+from themis_server.admin.cluster import ClusterState, MetadataState
 from themis_server.admin.shard_state import ReplicaState
 from themis_server.errors import ErrorCode
 from themis_server.gateway.routing.cluster_health import Leader
 from themis_server.metadata import transitions
-from themis_server.metadata.topology import ReplicaPlacement
+from themis_server.metadata.topology import NodeReport, ReplicaPlacement
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.replication.outcome import NotLeader
 
@@ -97,6 +97,51 @@ async def test_shards_with_a_single_copy_are_found(cluster: Clustered) -> None:
     cluster.view.update(transitions.place(cluster.view.current, {1: [ReplicaPlacement("node-1", "voter")]}))
 
     assert any("shard_001) with a single copy" in finding for finding in (await cluster.operations.state()).findings)
+
+
+def fatal_racks(state: ClusterState) -> dict[str, list[str]]:
+    return {domain.rack: groups for domain, groups in state.losses.items() if domain.rack and groups}
+
+
+def enter(cluster: Clustered, name: str, number: int, **changes: str) -> None:
+    """Let a node start with other settings, or join."""
+    entry = msgspec.structs.replace(node(name, number), **changes)
+    cluster.view.update(transitions.enter(transitions.admit(cluster.view.current, entry), entry))
+
+
+async def test_a_node_that_is_down_makes_the_loss_of_the_other_racks_fatal(cluster: Clustered) -> None:
+    assert fatal_racks(await cluster.operations.state()) == {}
+    without(cluster, "node-3")
+
+    groups = ["metadata", "shard_001", "shard_002"]
+    assert fatal_racks(await cluster.operations.state()) == {"rack1": groups, "rack2": groups}
+
+
+async def test_a_fatal_rack_is_a_finding_only_if_the_coordinator_can_do_better(cluster: Clustered) -> None:
+    async def is_found() -> bool:
+        state = await cluster.operations.state()
+        assert fatal_racks(state) == {"rack1": ["metadata", "shard_001", "shard_002"]}
+        return any("3 groups (metadata, shard_001, shard_002) with too many" in one for one in state.findings)
+
+    enter(cluster, "node-3", 3, rack="rack1")
+    assert not await is_found(), "two racks, and a third with only a read replica"
+    cluster.broken["node-4"] = PeerUnreachable("connection refused")
+    enter(cluster, "node-4", 4)
+    assert await is_found()
+    enter(cluster, "node-4", 4, version="0.3.0")
+    assert not await is_found(), "a rolling upgrade"
+
+
+async def test_a_replica_that_is_still_being_copied_protects_nothing(cluster: Clustered) -> None:
+    enter(cluster, "node-3", 3, rack="rack1")
+    cluster.broken["node-4"] = PeerUnreachable("connection refused")
+    enter(cluster, "node-4", 4)
+    cluster.reports["node-4"] = NodeReport("node-4", node("node-4", 4).instance)
+    await cluster.operations.replace_replica("shard_001", "node-3", None)
+    in_force = {1: (tuple(RAFT[name] for name in NAMES), (RAFT["node-4"],))}
+    cluster.reports["node-1"] = msgspec.structs.replace(cluster.reports["node-1"], in_force=in_force)
+
+    assert fatal_racks(await cluster.operations.state()) == {"rack1": ["metadata", "shard_001", "shard_002"]}
 
 
 async def test_a_group_with_a_voter_that_is_far_behind_is_found(cluster: Clustered) -> None:

@@ -226,6 +226,21 @@ def test_groups_are_at_risk_when_no_further_voter_may_fail(
     assert shown["themis_nodes{health=down}"] == len(down)
 
 
+def test_each_failure_domain_counts_the_groups_that_its_loss_would_stop(world: World) -> None:
+    def lost() -> dict[str, float]:
+        prefix = "themis_groups_lost_with_domain{domain="
+        return {name.removeprefix(prefix).split(",")[0]: n for name, n in world.look().items() if prefix in name}
+
+    assert lost() == {"dc1": 3, "dc1/rack1": 0, "dc1/rack2": 0, "dc1/rack3": 0}
+    world.health["node-3"] = "down"
+    assert lost() == {"dc1": 3, "dc1/rack1": 3, "dc1/rack2": 3, "dc1/rack3": 0}
+    world.health["node-3"] = "healthy"
+    *others, third = world.topology.nodes
+    moved = msgspec.structs.replace(third, rack="rack1")
+    world.topology = msgspec.structs.replace(world.topology, nodes=(*others, moved))
+    assert lost() == {"dc1": 3, "dc1/rack1": 3, "dc1/rack2": 0}
+
+
 def test_a_lost_quorum_is_detected_without_a_metadata_leader(world: World) -> None:
     world.port.connected = set()
 

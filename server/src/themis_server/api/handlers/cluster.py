@@ -26,6 +26,8 @@ from themis_server.replication.views import GroupStatus
 
 T = TypeVar("T")
 
+_GROUPS_NAMED_MAX = 100
+
 _encode = msgspec.json.Encoder().encode
 _transfer = msgspec.json.Decoder(models.LeaderTransfer)
 _replacement = msgspec.json.Decoder(models.ReplicaReplacement)
@@ -93,6 +95,15 @@ class ClusterHandlers:
             unreachable=unreachable_nodes(state.unreachable),
             shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
             checking_constraints=state.is_checking_constraints or None,
+            failure_domains=[
+                models.FailureDomain(
+                    datacenter=domain.datacenter,
+                    rack=domain.rack or None,
+                    groups_lost=len(groups),
+                    groups=groups[:_GROUPS_NAMED_MAX],
+                )
+                for domain, groups in state.losses.items()
+            ],
         )
         return Response(200, _encode(body))
 

@@ -11,6 +11,7 @@ from themis_server.cli.admin import waiting
 from themis_server.cli.admin.client import AdminError, Client
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.admin.survival import survival_lines
 from themis_server.cli.output import print_text
 from themis_server.ids import machine_of
 
@@ -79,6 +80,8 @@ def status(client: Client, options: argparse.Namespace) -> int:
         ]
         if wide:
             lines.append(f"coordinator  {response['coordinator'] or '-'}")
+        if not is_standalone:
+            lines += survival_lines(response.get("failure_domains", ()))
         if empty := response.get("shards_without_keys"):
             lines.append(f"no keys   {', '.join(empty)}; to give them some: themis-admin rebalance")
         if response["unsettled"]:

@@ -130,6 +130,15 @@ class ClusterHealth:
         report = self._leaders_report(group)
         return report is not None and group in report.lagging
 
+    def interim_voters(self, group: int) -> frozenset[str] | None:
+        """Return the voters of a group whose leader reports that it waits for a new member; otherwise None."""
+        report = self._leaders_report(group)
+        if report is None or group not in report.in_force:
+            return None
+        names = {node.raft_id: node.node_id for node in self.topology.nodes}
+        voters, _ = report.in_force[group]
+        return frozenset(names.get(raft_id, f"#{raft_id}") for raft_id in voters)
+
     def _leaders_report(self, group: int) -> NodeReport | None:
         leader = self.leader(group)
         return None if leader is None else self.report(leader.node_id)

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     if there are none; null if absent
  * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
  *     quorum loss; otherwise missing; null if absent
+ * @param failureDomains what the loss of each datacenter and each rack with data nodes would stop;
+ *     missing before 0.7; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -49,7 +51,8 @@ public record ClusterStatus(
     @Nullable List<String> notes,
     @Nullable List<UnreachableNode> unreachable,
     @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys,
-    @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints) {
+    @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints,
+    @JsonProperty("failure_domains") @Nullable List<FailureDomain> failureDomains) {
   /**
    * Validates required fields and copies lists.
    *
@@ -73,6 +76,8 @@ public record ClusterStatus(
    *     if there are none; null if absent
    * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
    *     quorum loss; otherwise missing; null if absent
+   * @param failureDomains what the loss of each datacenter and each rack with data nodes would
+   *     stop; missing before 0.7; null if absent
    */
   public ClusterStatus {
     Objects.requireNonNull(cluster, "cluster");
@@ -85,6 +90,7 @@ public record ClusterStatus(
     notes = notes == null ? null : List.copyOf(notes);
     unreachable = unreachable == null ? null : List.copyOf(unreachable);
     shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
+    failureDomains = failureDomains == null ? null : List.copyOf(failureDomains);
   }
 
   /**
@@ -130,6 +136,7 @@ public record ClusterStatus(
         findings,
         null,
         unreachable,
+        null,
         null,
         null);
   }
@@ -181,6 +188,64 @@ public record ClusterStatus(
         null,
         unreachable,
         shardsWithoutKeys,
+        null,
+        null);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param cluster its name
+   * @param nodeId the responding node
+   * @param epoch the epoch of the topology
+   * @param replicas the desired number of voters per shard
+   * @param coordinator the node that places replicas and balances leaders, null while there is
+   *     none; may be null
+   * @param nodes the nodes
+   * @param shards the shards. degraded: a replica is missing or down; down: there is no leader
+   * @param metadata the metadata
+   * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
+   *     desired placement
+   * @param findings human-readable problems, most severe first; do not parse them
+   * @param notes past events that deserve attention, such as a repair of damaged data; missing if
+   *     there are none; null if absent
+   * @param unreachable the nodes that the responding node cannot reach; missing if there are none;
+   *     null if absent
+   * @param shardsWithoutKeys the shards that own no keys until a rebalance gives them some; missing
+   *     if there are none; null if absent
+   * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
+   *     quorum loss; otherwise missing; null if absent
+   */
+  public ClusterStatus(
+      String cluster,
+      String nodeId,
+      long epoch,
+      int replicas,
+      @Nullable String coordinator,
+      HealthCounts nodes,
+      HealthCounts shards,
+      MetadataStatus metadata,
+      List<String> unsettled,
+      List<String> findings,
+      @Nullable List<String> notes,
+      @Nullable List<UnreachableNode> unreachable,
+      @Nullable List<String> shardsWithoutKeys,
+      @Nullable Boolean checkingConstraints) {
+    this(
+        cluster,
+        nodeId,
+        epoch,
+        replicas,
+        coordinator,
+        nodes,
+        shards,
+        metadata,
+        unsettled,
+        findings,
+        notes,
+        unreachable,
+        shardsWithoutKeys,
+        checkingConstraints,
         null);
   }
 }
