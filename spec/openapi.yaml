@@ -7321,6 +7321,7 @@ components:
         constraint: {type: string, description: 'With foreign_key_violation, the name of the foreign key or of the graph.'}
         child: {type: string, description: 'With foreign_key_violation, the `_id` of the referring document.'}
         parent: {type: string, description: 'With foreign_key_violation, the `_id` that it refers to; missing if its value is no key.'}
+        key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives."}
 
     TransactionRequest:
       type: object
@@ -8013,7 +8014,9 @@ components:
           additionalProperties: {}
         generated:
           type: object
-          description: 'Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.'
+          description: |
+            Generators for missing attributes: `now`, `now_without_zone`, `now_sql` or `today` for the time in UTC, `uuid` for a new uuid,
+            or `sequence:NAME` for the next number of a sequence. An attribute of the primary key takes its value from the key, if that has one.
           additionalProperties: {}
         foreign_keys:
           type: array

@@ -1,21 +1,68 @@
 /** Maps the primary key values of a collection to entity keys. */
 
 import type { CollectionSchema } from "./_generated/models.js";
-import { isCollectionSchema } from "./_generated/shapes.js";
+import { isCollectionSchema, isSequenceValue } from "./_generated/shapes.js";
 import { type CollectionRef, type DocumentKey, isUrn, type KeyResolver, keyResolver } from "./addresses.js";
 import { invoke } from "./calls.js";
 import type { ClientCore } from "./core.js";
 import { isNotFoundCode } from "./entities.js";
-import { ApiError } from "./errors.js";
+import { ApiError, SchemaViolationError } from "./errors.js";
+import { newUuid } from "./ids.js";
 import { decodeJson, type RawJson } from "./json.js";
 import { rowKey } from "./names.js";
 import type { CallOptions } from "./options.js";
 
 /** Derives the primary key as the server does. Returns null for invalid values, which the server reports. */
-export function primaryKeyOf(encoded: RawJson, { schema, primary_key: columns }: CollectionSchema): string | null {
+export function primaryKeyOf(encoded: RawJson, schema: CollectionSchema): string | null {
+  return keyOf(decodeJson(encoded.text, "bigint") as Record<string, unknown>, schema);
+}
+
+/**
+ * A new key for a row that lacks generated primary key values, which the server then takes from the key. Null if it
+ * lacks none, or if any new UUID will do.
+ */
+export async function generateKey(
+  core: ClientCore,
+  namespace: string,
+  encoded: RawJson,
+  schema: CollectionSchema,
+  options: CallOptions,
+): Promise<string | null> {
+  const kinds = Object.entries(schema.generated).filter(([name]) => schema.primary_key.includes(name));
+  if (kinds.length === 0 || (schema.primary_key.length === 1 && kinds[0]?.[1] === "uuid")) {
+    return null;
+  }
   const document = decodeJson(encoded.text, "bigint") as Record<string, unknown>;
+  const now = new Date().toISOString();
+  const times: Record<string, string> = {
+    now,
+    now_without_zone: now.slice(0, -1),
+    now_sql: now.slice(0, 19).replace("T", " "),
+    today: now.slice(0, 10),
+  };
+  const lacking = kinds.filter(([name]) => !Object.hasOwn(document, name) || document[name] === null);
+  for (const [name, kind] of lacking as [string, string][]) {
+    const path = { namespace, sequence: kind.slice("sequence:".length) };
+    document[name] = kind.startsWith("sequence:")
+      ? (await invoke(core, "nextValue", isSequenceValue, options, { path })).value
+      : kind === "uuid"
+        ? newUuid()
+        : times[kind];
+  }
+  return lacking.length > 0 ? keyOf(document, schema) : null;
+}
+
+/** The key under which the server would accept a rejected row. It has the row's generated values. */
+export function offeredKey(error: unknown): string | null {
+  const key = error instanceof SchemaViolationError ? error.problem["key"] : undefined;
+  return typeof key === "string" ? key : null;
+}
+
+function keyOf(document: Record<string, unknown>, described: CollectionSchema): string | null {
+  const { schema, primary_key: columns, generated } = described;
   const properties = schema["properties"] as Record<string, { default?: unknown } | undefined> | undefined;
-  const values = columns.map((name) => (Object.hasOwn(document, name) ? document[name] : properties?.[name]?.default));
+  const defaultOf = (name: string) => (Object.hasOwn(generated, name) ? undefined : properties?.[name]?.default);
+  const values = columns.map((name) => (Object.hasOwn(document, name) ? document[name] : defaultOf(name)));
   if (!values.every((value) => typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value))) {
     return null;
   }

@@ -14,7 +14,7 @@ import type { CollectionSchema } from "./_generated/models.js";
 import type { Address, DocumentKey } from "./addresses.js";
 import type { EncodedPut } from "./batch.js";
 import { BatchFailure, type BatchResult, PutManyError, PutManyResult } from "./batch_result.js";
-import { primaryKeyOf } from "./primary_keys.js";
+import { offeredKey, primaryKeyOf } from "./primary_keys.js";
 import {
   hiddenKey,
   type KeyContext,
@@ -330,9 +330,13 @@ class BulkLoad {
         error !== undefined && (entry.isGenerated || entry.fetched !== undefined)
           ? this.#primaryKeyEntry(entry.position, entry.json)
           : null;
+      const offered = entry.isGenerated ? offeredKey(error) : null;
       if (keyed !== null) {
         this.#repeated.add(keyed.address.urn.uuid);
         retries.push(keyed);
+      } else if (offered !== null) {
+        // The server has generated the key, so it must not replace a row.
+        retries.push({ ...keyedEntry(entry.position, this.#options.keys.locate(offered), entry.json), ifMatch: 0 });
       } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
         if (this.#isCopied.get(entry.fetched.read) === true) {
           retries.push(this.#generatedEntry(entry.position, entry.json));

@@ -235,13 +235,14 @@ export class TransactionAttempt {
     return this.#write(collection, [], async (keys) => {
       // If a fetched key is taken, a row may have another primary key, and a copy gets a new key.
       const isFree = fetched !== undefined && !(await this.#isTaken(keys.locate(fetched.key)));
+      const ownKey =
+        (isFree ? fetched.key : splitKey(system, keys).key) ?? (await this.#catalog.primaryKey(collection, document));
+      const generated = ownKey === null ? await this.#catalog.generatedKey(collection, document) : null;
       const explicitKey =
-        (isFree ? fetched.key : splitKey(system, keys).key) ??
-        (await this.#catalog.primaryKey(collection, document)) ??
-        (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
+        ownKey ?? generated ?? (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
       const address = keys.locate(explicitKey ?? newUuid());
       const key = address.name ?? address.urn.uuid;
-      if (replaces) {
+      if (replaces && generated === null) {
         await this.#validatePatch(address);
       } else if (explicitKey !== null && (await this.#isTaken(address))) {
         throw asDuplicateKey(this.#buffer.preconditionFailed(address, "already exists"), collection.name, key);

@@ -6,7 +6,7 @@ import type { ClientCore } from "./core.js";
 import { ModelMismatchError } from "./errors.js";
 import { RawJson } from "./json.js";
 import type { CallOptions } from "./options.js";
-import { primaryKeyOf, primaryKeySchema } from "./primary_keys.js";
+import { generateKey, primaryKeyOf, primaryKeySchema } from "./primary_keys.js";
 
 /** Looks up each collection once. */
 export class TransactionCatalog {
@@ -49,6 +49,12 @@ export class TransactionCatalog {
       this.#schemas.set(labelOf(collection), schema);
     }
     return schema === null ? null : primaryKeyOf(new RawJson(document), schema);
+  }
+
+  /** A new key for a row that `primaryKey` has found incomplete; null unless its schema generates the rest. */
+  async generatedKey(collection: CollectionRef, document: string): Promise<string | null> {
+    const schema = this.#schemas.get(labelOf(collection)) ?? null;
+    return schema && generateKey(this.#core, collection.namespace, new RawJson(document), schema, this.#options);
   }
 
   /** Clears the client's cache if an error shows that a collection was recreated with another model. */

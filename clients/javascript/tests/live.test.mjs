@@ -384,6 +384,15 @@ live("putMany derives the keys that insert does, and the last row of a key stays
   await assert.rejects(rows.putMany([{ n: 1 }, { id: 1 }]), /1 of 2 documents.*primary key/);
 });
 
+live("putMany takes the keys of a sequence, and replaces no row under them", async ({ client }) => {
+  const rows = client.collection("rows");
+  await rows.create("relational");
+  await rows.setSchema({}, { primaryKey: ["id"], generated: { id: "sequence:ids" } });
+  assert.deepEqual((await rows.putMany([{ n: 1 }, { id: 3 }, { n: 2 }])).keys, ["1", "3", "2"]);
+  await assert.rejects(rows.putMany([{ n: 3 }]), /1 of 1 documents/);
+  assert.deepEqual(await rows.get("3"), { id: 3 });
+});
+
 live("typed arrays are lists, and the formats hold for documents and parameters", async ({ connect }) => {
   const client = connect({ datetimes: "sortable", decimals: "number" });
   const rows = client.collection("rows");

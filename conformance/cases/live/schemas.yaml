@@ -80,3 +80,26 @@ cases:
   - {query: 'INSERT {owner: "alice"} INTO pets', rows: []}
   - {query: 'REMOVE "alice" IN people', rows: []}
   - {query: "FOR p IN pets RETURN p.owner", rows: "${with.left}"}
+
+- name: a-sequence-gives-a-new-row-its-key
+  about: The server offers the key of an insert, and a transaction takes the number before its commit.
+  collections: {orders: relational}
+  steps:
+  - {call: set_schema, args: {collection: orders, schema: {}, primary_key: [id], generated: {id: "sequence:ids"}}, any: true}
+  - {call: insert, args: {model: relational, collection: orders, data: {n: 1}}, value: "1"}
+  - {call: transaction, args: {steps: [{op: insert, collection: orders, data: {n: 2, id: null}}]}, value: {attempts: 1, results: ["2"]}}
+  - {query: "FOR o IN orders SORT o.n RETURN o.id", rows: [1, 2]}
+
+- name: a-transaction-generates-each-part-of-a-key
+  about: The server takes the values from the key, if they have the forms that it would generate.
+  collections: {orders: relational}
+  steps:
+  - call: set_schema
+    args:
+      collection: orders
+      schema: {}
+      primary_key: [site, a, b, c, d, e]
+      generated: {a: now, b: now_without_zone, c: now_sql, d: today, e: uuid}
+    any: true
+  - {call: transaction, args: {steps: [{op: insert, collection: orders, data: {site: x}}]}, value: {attempts: 1, results: [{$$type: text}]}}
+  - {query: "FOR o IN orders RETURN [o.a, o.b, o.c, o.d, o.e][* RETURN LENGTH(CURRENT)]", rows: [[24, 23, 19, 10, 36]]}

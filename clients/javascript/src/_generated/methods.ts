@@ -600,8 +600,10 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
   readonly checks?: Record<string, unknown> | undefined;
 
   /**
-   * Generators for missing attributes: `now` for a timestamp string, or `uuid`
-   * for a new uuid.
+   * Generators for missing attributes: `now`, `now_without_zone`, `now_sql` or
+   * `today` for the time in UTC, `uuid` for a new uuid, or `sequence:NAME` for
+   * the next number of a sequence. An attribute of the primary key takes its
+   * value from the key, if that has one.
    */
   readonly generated?: Record<string, unknown> | undefined;
 

@@ -842,6 +842,12 @@ export interface ItemError {
    * value is no key.
    */
   readonly parent?: string;
+
+  /**
+   * With schema_violation, if only the key is wrong: the key that the
+   * document's primary key gives.
+   */
+  readonly key?: string;
 }
 
 /**
@@ -2090,8 +2096,10 @@ export interface CollectionSchemaChange {
   readonly checks?: Record<string, unknown>;
 
   /**
-   * Generators for missing attributes: `now` for a timestamp string, or `uuid`
-   * for a new uuid.
+   * Generators for missing attributes: `now`, `now_without_zone`, `now_sql` or
+   * `today` for the time in UTC, `uuid` for a new uuid, or `sequence:NAME` for
+   * the next number of a sequence. An attribute of the primary key takes its
+   * value from the key, if that has one.
    */
   readonly generated?: Record<string, unknown>;
 

@@ -208,6 +208,7 @@ export const isItemError: Shape<ItemError> = record<ItemError>({
   constraint: optional(text),
   child: optional(text),
   parent: optional(text),
+  key: optional(text),
 });
 
 export const isBatchItem: Shape<BatchItem> = record<BatchItem>({

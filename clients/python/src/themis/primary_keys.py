@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from contextlib import suppress
+from datetime import UTC, datetime
 from typing import Any, Final
-from uuid import UUID, uuid5
+from uuid import UUID, uuid4, uuid5
 
 import msgspec
 
-from themis._generated.models import CollectionSchema
+from themis._generated.models import CollectionSchema, SequenceValue
 from themis.calls import call_operation
 from themis.core import Core
-from themis.errors import NotFound
+from themis.errors import NotFound, SchemaViolation, ThemisError
 from themis.flow import Flow
 from themis.json_codec import decode_document
 from themis.names import InvalidName, key_of
 
-__all__ = ["find_schema", "join_key", "primary_key_of", "row_key"]
+__all__ = ["find_schema", "generate_key", "join_key", "offered_key", "primary_key_of", "row_key"]
 
 _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
 _NO_SCHEMA_CODES: Final = frozenset({"schema_not_found", "collection_not_found", "namespace_not_found"})
+_TIMES: Final = {
+    "now": ("T", 23, "Z"),
+    "now_without_zone": ("T", 23, ""),
+    "now_sql": (" ", 19, ""),
+    "today": ("T", 10, ""),
+}
 
 
 def find_schema(core: Core, namespace: str, collection: str, timeout_s: float | None) -> Flow[CollectionSchema | None]:
@@ -35,10 +43,43 @@ def find_schema(core: Core, namespace: str, collection: str, timeout_s: float | 
 
 def primary_key_of(encoded: msgspec.Raw, schema: CollectionSchema) -> str | None:
     """Derive a document's key from the schema, as the server does. None if invalid, which the server reports."""
-    document, properties = decode_document(bytes(encoded)), schema.schema.get("properties", {})
+    return _key_of(decode_document(bytes(encoded)), schema)
+
+
+def generate_key(core: Core, namespace: str, encoded: msgspec.Raw, schema: CollectionSchema) -> Flow[str | None]:
+    """Return a new key for a row that lacks generated primary key values, which the server then takes from the key.
+
+    None if it lacks none, or if any new UUID will do.
+    """
+    kinds = {column: schema.generated[column] for column in schema.primary_key if column in schema.generated}
+    if not kinds or (len(schema.primary_key), *kinds.values()) == (1, "uuid"):
+        return None
+    document, values = decode_document(bytes(encoded)), dict[str, object]()
+    for column, kind in kinds.items():
+        if document.get(column) is not None:
+            continue
+        if kind in _TIMES:
+            separator, length, zone = _TIMES[kind]
+            values[column] = datetime.now(UTC).isoformat(separator, "milliseconds")[:length] + zone
+        elif kind == "uuid":
+            values[column] = str(uuid4())
+        elif kind.startswith("sequence:"):
+            path = {"namespace": namespace, "sequence": kind.removeprefix("sequence:")}
+            values[column] = (yield from call_operation(core, "nextValue", SequenceValue, None, path=path)).value
+    return _key_of({**document, **values}, schema) if values else None
+
+
+def offered_key(error: ThemisError) -> str | None:
+    """Return the key under which the server would accept a rejected row. It has the row's generated values."""
+    key = error.problem.get("key") if isinstance(error, SchemaViolation) else None
+    return key if isinstance(key, str) else None
+
+
+def _key_of(document: Mapping[str, Any], schema: CollectionSchema) -> str | None:
+    properties = schema.schema.get("properties", {})
     parts: list[str] = []
     for column in schema.primary_key:
-        described: Any = properties.get(column)
+        described: Any = None if column in schema.generated else properties.get(column)
         value = document.get(column, None if isinstance(described, bool | None) else described.get("default"))
         if value.__class__ not in (str, int):
             return None

@@ -6,7 +6,7 @@ constraint makes their order matter. Each document is encoded when it is read, s
 
 Documents without a key get a UUID. If the collection's primary key rejects that, its schema is fetched, keys are
 derived locally from then on, and the rejected documents are resent. Outcomes are recorded in input order, so the later
-of two documents with the same key wins.
+of two documents with the same key wins. If the server generates values of the primary key, its rejection has the key.
 
 A document with a fetched key (see `fetched_keys`) is only created. If the key is taken, a primary key decides; else
 several documents from one read are copies, and a single one is refused.
@@ -40,7 +40,7 @@ from themis.frame_documents import Frame
 from themis.json_codec import Document, encode_document
 from themis.keys import CollectionKeys, EntityKey
 from themis.names import Key
-from themis.primary_keys import primary_key_of
+from themis.primary_keys import offered_key, primary_key_of
 from themis.urn import InvalidUrn
 
 __all__ = ["Batch", "BulkLoader", "Documents", "Outcome"]
@@ -74,6 +74,12 @@ class _Entry(msgspec.Struct, frozen=True, gc=False):
     document: bytes
     is_generated: bool = False
     fetched: object | None = None
+    is_new: bool = False
+    """Whether the server has generated its key, so that it must not replace a row."""
+
+    @property
+    def is_only_created(self) -> bool:
+        return self.is_new or self.fetched is not None
 
     @property
     def given_key(self) -> str:
@@ -104,7 +110,7 @@ class Batch:
                 index,
                 prefix,
                 entry.uuid,
-                put_item(prefix + entry.uuid, entry.name, entry.document, None if entry.fetched is None else 0),
+                put_item(prefix + entry.uuid, entry.name, entry.document, 0 if entry.is_only_created else None),
             )
             for index, entry in enumerate(self.entries)
         ]
@@ -277,6 +283,8 @@ class BulkLoader:
         if is_tentative and (own := self._under_primary_key(entry.position, entry.document)):
             self._repeated.add(own.uuid)
             return own
+        if entry.is_generated and (offered := offered_key(error)) is not None:
+            return _Entry(entry.position, *self._keys().parse(offered), entry.document, is_new=True)
         if entry.fetched is not None and isinstance(error, PreconditionFailed):
             if id(entry.fetched) in self._copied:
                 return self._under_new_uuid(entry.position, entry.document)

@@ -46,7 +46,7 @@ from themis.model_patch import ModelPatch
 from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, check_choice
 from themis.placement import key_hash
-from themis.primary_keys import find_schema, primary_key_of
+from themis.primary_keys import find_schema, generate_key, primary_key_of
 from themis.pydantic_models import is_model
 from themis.query_result import Rows
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, local_error
@@ -256,8 +256,10 @@ class Attempt:
             document = encode_document(rest, formats=formats)
             if where is not None and is_changed_copy(data, keys.prefix) and (yield from self._is_taken(where)):
                 where = None  # a copy
-            if where is None and (key := (yield from self._primary_key(collection, document))) is not None:
-                where = keys.address(key)
+            if where is None and (schema := (yield from self._schema(collection))) is not None and schema.primary_key:
+                generated = yield from generate_key(self.core, collection.namespace, msgspec.Raw(document), schema)
+                if (key := generated or primary_key_of(msgspec.Raw(document), schema)) is not None:
+                    where, replaces = keys.address(key), replaces and generated is None
             if where is None:
                 where = keys.address(uuid4())
             elif replaces:
@@ -451,11 +453,10 @@ class Attempt:
                 self._models[collection] = model
             self._with_edges.add(collection)
 
-    def _primary_key(self, collection: CollectionRef, document: bytes) -> Flow[str | None]:
+    def _schema(self, collection: CollectionRef) -> Flow[CollectionSchema | None]:
         if collection not in self._schemas:
             self._schemas[collection] = yield from find_schema(self.core, collection.namespace, collection.name, None)
-        schema = self._schemas[collection]
-        return primary_key_of(msgspec.Raw(document), schema) if schema is not None and schema.primary_key else None
+        return self._schemas[collection]
 
     def _address(self, collection: CollectionRef, key: EntityKey) -> Flow[Address]:
         keys = yield from self._keys(collection)

@@ -46,7 +46,13 @@ from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writing_store import Changes
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.worker.write_messages import ChangesRequest, DocumentLock, LastWriteRequest, ValidationRequest
+from themis_server.worker.write_messages import (
+    ChangesRequest,
+    DocumentLock,
+    LastWriteRequest,
+    NumbersRequest,
+    ValidationRequest,
+)
 
 _STATUSES: Final[dict[int, WriteStatus]] = {
     Status.PRECONDITION_FAILED: WriteStatus.CONFLICT,
@@ -130,23 +136,27 @@ class Committer:
         """Validate documents, and return each with its defaults; empty if it has none."""
         collection = (await self.resolve(request.collection)).collection
         documents, pacer = [], Pacer()
-        for put in request.puts:
+        self._schemas.setdefault(collection.id, _enforced_revision(collection))
+        await self._check_documents(request.puts)
+        numbered = await self._gateway.writes.with_numbers(collection, request.puts)
+        for given, put in zip(request.puts, numbered, strict=True):
             if pacer.is_due(put.document):
                 await asyncio.sleep(0)
-            self._begin_validation(collection, put)
             completed = await self._gateway.writes.with_defaults(collection, put, is_update=put.uuid in request.updates)
-            documents.append(b"" if completed == put.document else completed)
+            documents.append(b"" if completed == given.document else completed)
         return documents
+
+    async def take_numbers(self, request: NumbersRequest) -> int:
+        """Take numbers of a sequence for the rows of a collection, and return the first."""
+        namespace = (await self.resolve(request.collection)).collection.namespace
+        return await self._gateway.writes.commands.take_numbers(namespace, request.sequence, request.count)
 
     def with_defaults(self, collection: catalog.Collection, put: Write, updates: Container[bytes]) -> bytes:
         """Like `apply_schema` for one document of an inline query; also raises `schema_calls.InlineCostError`."""
-        self._begin_validation(collection, put)
-        completed = self._gateway.writes.with_defaults_inline(collection, put, is_update=put.uuid in updates)
-        return b"" if completed == put.document else completed
-
-    def _begin_validation(self, collection: catalog.Collection, put: Write) -> None:
         self._schemas.setdefault(collection.id, _enforced_revision(collection))
         self._check_document(put.document)
+        completed = self._gateway.writes.with_defaults_inline(collection, put, is_update=put.uuid in updates)
+        return b"" if completed == put.document else completed
 
     async def lock(self, request: DocumentLock) -> None:
         """Replace the reservation of a worker's query."""

@@ -90,6 +90,7 @@ from themis_server.worker.write_messages import (
     LastWriteRequest,
     Lock,
     LockRelease,
+    NumbersRequest,
     ProgressReport,
     RecordSwap,
     RefreshRequest,
@@ -108,6 +109,7 @@ _WRITES: Final = frozenset(
     {
         CommitRequest,
         ValidationRequest,
+        NumbersRequest,
         Lock,
         DocumentLock,
         TimeLimitExtension,
@@ -236,6 +238,7 @@ class QueryDataService:
             LockRelease: self._unlock,
             CommitRequest: self._commit,
             ValidationRequest: self.transaction.apply_schema,
+            NumbersRequest: self.transaction.take_numbers,
             DocumentLock: self.transaction.lock,
             LastWriteRequest: self.transaction.last_write,
             ChangesRequest: self.transaction.changes,

@@ -22,6 +22,7 @@ from themis_server.errors import (
 )
 from themis_server.gateway.edge_endpoints import with_all_ends_normalized
 from themis_server.gateway.idempotency_keys import SERVER_POOL
+from themis_server.gateway.sequence_defaults import TakeNumbers, no_sequences
 from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
@@ -62,6 +63,8 @@ class CommandBuilder:
 
     def __init__(self, clock: Clock, limits: WriteLimits) -> None:
         self.now_ms = clock.unix_ms
+        self.take_numbers: TakeNumbers = no_sequences
+        """Like the clock, a source of defaults. The node sets it, since sequences need the write path."""
         self.limits = limits
 
     def command(

@@ -9,8 +9,9 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.commands import key_in_collection, outcome_error
+from themis_server.gateway.commands import ABSENT, key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.generated_keys import GeneratedKeys
 from themis_server.gateway.idempotency_keys import former_key, origin_of, pool_id, uuid_of_idempotency_key
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
@@ -29,6 +30,7 @@ from themis_server.gateway.write import WriteOptions, WritePath, bound_to
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
+from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage.placement import placement_text
 
 _STRONG: Final = ReadRequirement()
@@ -70,11 +72,14 @@ class NotWritten(ThemisServerError):
 class Entities:
     """Reads and writes one entity, given as its normalized URN up to the uuid (`prefix`) and its lower-case uuid."""
 
-    def __init__(self, resolver: Resolver, router: Router, shards: Shards, writes: WritePath) -> None:
+    def __init__(
+        self, resolver: Resolver, router: Router, shards: Shards, writes: WritePath, keys: GeneratedKeys
+    ) -> None:
         self._resolver = resolver
         self._router = router
         self._shards = shards
         self._writes = writes
+        self._generated_keys = keys
 
     async def read(self, context: RequestContext, prefix: str, uuid: str, routed_by: str = "") -> Found:
         """Read an entity from a replica that meets the context's consistency level.
@@ -140,7 +145,12 @@ class Entities:
         """
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
+            nonlocal document
             collection, target, own, used = handle.collection, uuid, None, key
+            if expect == ABSENT and op is WriteOp.PUT and not name:
+                # A put only tells its sender the row's key, and an SDK does not repeat it once it has the answer.
+                is_repeatable = is_new or origin_of(key) != KeyOrigin.GENERATED
+                document = await self._generated_keys.complete(collection, document, key if is_repeatable else None)
             if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
                 target = own.uuid
             if former := former_key(key):
@@ -193,7 +203,11 @@ class Entities:
         )
         proposed = await self._writes.propose_one(shard_id, command)
         if isinstance(proposed, ThemisServerError):
-            if violation is not None and proposed.code == ErrorCode.SCHEMA_CHANGED:
+            if violation is not None and (
+                proposed.code == ErrorCode.SCHEMA_CHANGED
+                # The sender has used the idempotency key again for the put under the key that it was told.
+                or (proposed.code == ErrorCode.IDEMPOTENCY_KEY_REUSED and "key" in violation.fields)
+            ):
                 return violation, None
             return proposed, proposed if is_rejection(proposed) else None
         result, node_id = proposed
@@ -225,7 +239,8 @@ class Entities:
         collection, commands = handle.collection, self._writes.commands
         bytes_max = commands.limits.document_bytes_max
         if requested.op == WriteOp.PUT:
-            write = await validate_put(collection, requested, commands.now_ms(), bytes_max)
+            (write,) = await self._writes.with_numbers(collection, [requested])
+            write = await validate_put(collection, write, commands.now_ms(), bytes_max)
             return write, Validation(revision_of(collection), requested=(requested,))
         found = await self._read(handle, uuid, STRONG)
         return await validate_patch(collection, requested, found.stored, bytes_max)

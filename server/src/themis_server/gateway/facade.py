@@ -21,6 +21,7 @@ from themis_server.gateway.entities import Entities
 from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.generated_keys import GeneratedKeys
 from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.pending_fences import PendingFences
 from themis_server.gateway.provenance import Provenance
@@ -119,9 +120,9 @@ class Gateway:
             shards, service.driver, clock, REQUEST_TIMEOUT_SHARE * request_timeout_s
         )
         self.writes = WritePath(retrier, router, shards, commands, service, quotas)
-        self.entities = Entities(resolver, router, shards, self.writes)
-        self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.records = Records(router, self.writes)
+        self.entities = Entities(resolver, router, shards, self.writes, GeneratedKeys(commands, self.records))
+        self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         writer = BatchWriter(resolver, self.writes, service, self.records)
         self.batches = Batches(resolver, shards, writer, clock, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)

@@ -26,6 +26,7 @@ class Feature(Enum):
     SEARCH = "the operation search", "0.7"
     DOWNSAMPLING_RULES = "downsampling rules", "0.7"
     SCHEMA_CHANGES = "staged schema changes", "0.7"
+    GENERATORS = "generators other than now and uuid", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
 
 

@@ -531,6 +531,7 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     model, has_schema = found.record.model, schema is not None and schema.is_enforced
     routes = found.routes if finds_rows else ()
     fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)
-    return _collection(
-        found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema, routes, fields
-    )
+    described = found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema
+    if schema is None or not schema.primary_key:
+        return _collection(*described, routes, fields)
+    return _collection(*described, routes, fields, schema.key_generators, tuple(schema.key_defaults.items()))

@@ -45,7 +45,7 @@ async def validate_put(
 ) -> Write:
     """Validate a put, and return it with the schema's defaults. For `is_update` see `Schema.prepare_document`.
 
-    Without `enforce`, violations are ignored.
+    It must have been through `sequence_defaults.with_numbers`. Without `enforce`, violations are ignored.
 
     Raises:
         ThemisServerError: schema_violation; document_too_large, if the defaults take it over `bytes_max`; not_ready.
@@ -68,6 +68,8 @@ def validate_put_inline(collection: Collection, write: Write, now_ms: int, bytes
     schema = collection.schema
     if schema is None or not schema.is_enforced:
         return write
+    if schema.sequences and schema.lacking_numbers(write.document, uuid_from_bytes(write.uuid), write.name):
+        raise schema_calls.InlineCostError
     try:
         work = _preparation(write, now_ms, bytes_max, is_update=is_update)
         return _accept(collection, schema, write, schema_calls.call_inline(schema, write.document, work))
@@ -83,6 +85,7 @@ def _preparation(write: Write, now_ms: int, bytes_max: int, *, is_update: bool) 
         uuid=uuid,
         now_ms=now_ms,
         bytes_max=bytes_max,
+        name=write.name,
         is_update=is_update,
     )
 

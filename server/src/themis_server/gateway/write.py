@@ -21,6 +21,7 @@ from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.retry import Retrier, is_rejection
 from themis_server.gateway.routing.rerouting import has_moved
 from themis_server.gateway.routing.router import Router
+from themis_server.gateway.sequence_defaults import with_numbers
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import Validation, revision_of, validate_put, validate_put_inline
 from themis_server.gateway.write_waves import Wave, WriteColumns, into_waves
@@ -125,8 +126,13 @@ class WritePath:
         self.constrained = constrained
         self._quotas = quotas
 
+    async def with_numbers(self, collection: Collection, writes: Sequence[Write]) -> Sequence[Write]:
+        """Return writes with the numbers of their schema's sequences; raises as `sequence_defaults.with_numbers`."""
+        return await with_numbers(self.commands.take_numbers, collection.namespace, collection.schema, writes)
+
     async def with_defaults(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
         """Return a document as a put would store it; raises as `validate_put`."""
+        (put,) = await self.with_numbers(collection, [put])
         now_ms, bytes_max = self.commands.now_ms(), self.commands.limits.document_bytes_max
         return (await validate_put(collection, put, now_ms, bytes_max, is_update=is_update)).document
 
@@ -253,16 +259,17 @@ class WritePath:
             return WriteColumns(positions, bound, bound)
         requested, writes = dict(zip(positions, bound, strict=True)), {}
         bytes_max = self.commands.limits.document_bytes_max
+        numbered = await self.with_numbers(collection, bound)
         prepared: list[Write | None] = [None] * len(bound)
         if len(bound) >= BATCH_MIN:
             prepared = await prepare_batch(
-                collection.namespace, collection.schema, bound, self.commands.now_ms(), bytes_max
+                collection.namespace, collection.schema, numbered, self.commands.now_ms(), bytes_max
             )
-        for count, (at, valid) in enumerate(zip(positions, prepared, strict=True), 1):
+        for count, (at, put, valid) in enumerate(zip(positions, numbered, prepared, strict=True), 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             try:
-                writes[at] = valid or await validate_put(collection, requested[at], self.commands.now_ms(), bytes_max)
+                writes[at] = valid or await validate_put(collection, put, self.commands.now_ms(), bytes_max)
             except ThemisServerError as error:
                 if not options.independent or error.code == ErrorCode.NOT_READY:
                     raise

@@ -104,7 +104,7 @@ def prepare_put(schema: Schema, write: Write, now_ms: int, bytes_max: int) -> Wr
         return None
     try:
         document, name, violations = schema.prepare_document(
-            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max
+            write.document, uuid_from_bytes(write.uuid), now_ms, bytes_max, name=write.name
         )
     except TooLarge:
         return None

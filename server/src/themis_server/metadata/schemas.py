@@ -30,8 +30,16 @@ from themis_server.query.check_constraints import (
 from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
-from themis_server.schema.generated import UUID, extend_patch, generate_attributes, with_additions
-from themis_server.schema.keys import InvalidPrimaryKey, KeyField, row_key
+from themis_server.schema.generated import (
+    UUID,
+    extend_patch,
+    generate_attributes,
+    sequence_of,
+    value_in_key,
+    with_additions,
+    with_values,
+)
+from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_parts, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
@@ -147,6 +155,12 @@ class Schema:
         self.deadline = Deadline()
         self.recent_load = 0, -math.inf
         """How many documents large batches have had since the last lull, and when the latest came."""
+        self.sequences = {name: sequence for name, kind in record.generated.items() if (sequence := sequence_of(kind))}
+        """By the attribute that gets their numbers (see `gateway.sequence_defaults`)."""
+        self.key_generators = tuple(
+            [(one, record.generated[one]) for one in record.primary_key if one in record.generated]
+        )
+        """The generated attributes of the primary key, each with its generator."""
         self._key_fields = _key_fields(record)
         self._typed_key_fields = tuple(
             [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]
@@ -203,6 +217,17 @@ class Schema:
         return msgspec.json.encode(self.record)
 
     @cached_property
+    def key_defaults(self) -> dict[str, str | int]:
+        """The constant defaults of the primary key's attributes, which the SDKs also derive keys from."""
+        members = (self.record.schema or {}).get("properties")
+        described = {name: members.get(name) for name in self.primary_key} if isinstance(members, dict) else {}
+        return {
+            name: one["default"]
+            for name, one in described.items()
+            if isinstance(one, dict) and type(one.get("default")) in (str, int) and name not in self.record.generated
+        }
+
+    @cached_property
     def cost(self) -> SchemaCost | None:
         """The longest time that validating takes; None if even compiling may take too long for the event loop."""
         shape, checks = estimate(self.record.schema or {}), self.record.checks.values()
@@ -253,19 +278,26 @@ class Schema:
     # Documents
 
     def prepare_document(
-        self, document: bytes, uuid: str, now_ms: int, bytes_max: int, *, is_update: bool = False
+        self, document: bytes, uuid: str, now_ms: int, bytes_max: int, *, name: str = "", is_update: bool = False
     ) -> PreparedDocument:
-        """Fill in and validate a new document with the given lowercase UUID.
+        """Fill in and validate a new document with the given lowercase UUID and name.
 
+        It must have its `lacking_numbers`. A generated attribute of the primary key takes its value from the key.
         With `is_update` it was derived from the stored one, and a reference that `set_null` may have removed stays so.
 
         Raises:
             TooLarge: the completed document would exceed `bytes_max`.
         """
         given = orjson.loads(document)
-        generated_values = generate_attributes(
-            self.record.generated, given, uuid if self.generates_keys else None, now_ms
-        )
+        if self.key_generators and (in_key := self._values_in_key(given, uuid, name)):
+            if in_key.keys() & given.keys():
+                document = with_values(document, in_key)
+            else:
+                document = with_additions(document, given, given | in_key)
+            if len(document) > bytes_max:
+                raise TooLarge
+            given |= in_key
+        generated_values = generate_attributes(self.record.generated, given, now_ms)
         parsed = self._defaults.apply({**given, **generated_values} if generated_values else given, bytes_max)
         for key in self.record.foreign_keys if is_update else ():
             for path in key.fields if key.on_delete == OnDelete.SET_NULL else ():
@@ -276,9 +308,45 @@ class Schema:
                 raise TooLarge
             if self.record.exact_schema:
                 parsed = exact_json.rounded(parsed)
+        if self.sequences and not self.sequences.keys() <= given.keys():
+            return PreparedDocument(document, "", self._without_numbers(given, parsed, uuid))
         violations = self.violations(parsed, uuid)
         name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
         return PreparedDocument(document, name, violations)
+
+    def _values_in_key(self, given: Mapping[str, Any], uuid: str, name: str) -> dict[str, Any]:
+        """Return the generated primary key values that a document lacks, as far as its key spells them."""
+        lacking = [(attribute, kind) for attribute, kind in self.key_generators if given.get(attribute) is None]
+        if self.generates_keys:
+            return {attribute: uuid for attribute, _ in lacking}
+        if not lacking or len(parts := key_parts(name)) != len(self.primary_key):
+            return {}
+        values = {one: value_in_key(kind, parts[self.primary_key.index(one)]) for one, kind in lacking}
+        return {attribute: value for attribute, value in values.items() if value is not None}
+
+    def lacking_numbers(self, document: bytes, uuid: str, name: str) -> list[str]:
+        """Return the attributes of a document that must get the next number of their sequence.
+
+        A row without a name gets those of its primary key, which tell its writer the key to use. It gets the others
+        only under that key, or each insert would use up two.
+        """
+        if name and self.sequences.keys() <= set(self.primary_key):
+            return []
+        given = orjson.loads(document)
+        given |= self._values_in_key(given, uuid, name)
+        if of_key := [attribute for attribute, _ in self.key_generators if given.get(attribute) is None]:
+            return [attribute for attribute in of_key if attribute in self.sequences and not name]
+        lacking = [attribute for attribute in self.sequences if attribute not in given]
+        key = self._key_of(given) if lacking else None
+        return lacking if key is None or key.uuid == uuid else []
+
+    def _without_numbers(self, given: Mapping[str, Any], parsed: Mapping[str, Any], uuid: str) -> list[Violation]:
+        wrong_key = self._key_violations(parsed, uuid, set()) if self.primary_key else []
+        return wrong_key or [
+            Violation(attribute, f"/{attribute}", "generated", f"it needs a number of the sequence {sequence}")
+            for attribute, sequence in self.sequences.items()
+            if attribute not in given
+        ]
 
     def prepare_patch(self, stored: bytes, changes: bytes, uuid: str, bytes_max: int) -> PreparedPatch:
         """Complete and validate a merge patch. For nulls see `schema.nulls`.
@@ -348,14 +416,17 @@ class Schema:
         column = self.primary_key[0]
         expected = key.name or key.uuid
         message = f"the document's primary key gives it the key {expected!r}; write it under that key"
+        if self.key_generators and not (key.name or self.generates_keys):
+            message += ", with all those values, since they make no valid name"
         return [Violation(column, f"/{column}", PRIMARY_KEY, message)]
 
     def key(self, document: bytes) -> Key | None:
-        """Return the key derived from a new document's primary key; None if it is generated, undefined or invalid."""
-        if not self.primary_key or self.generates_keys:
-            return None
+        """Return the key derived from a new document's primary key; None if there is none or it is incomplete."""
+        return self._key_of(orjson.loads(document)) if self.primary_key else None
+
+    def _key_of(self, given: Mapping[str, Any]) -> Key | None:
         try:
-            return row_key(orjson.loads(document), self.primary_key)
+            return row_key({**self.key_defaults, **given}, self.primary_key) if self.primary_key else None
         except InvalidPrimaryKey:
             return None
 

@@ -299,6 +299,8 @@ def build_services(components: Components) -> Services:
     detached_queries = DetachedQueries(queries, data, components.node_calls, clock)
     forwarder = QueryForwarder(queries, gateway, components.node_calls, clock)
     updater = DocumentUpdater(gateway, lambda document: check_document(document, rules))
+    sequences = Sequences(gateway, updater, clock)
+    gateway.writes.commands.take_numbers = sequences.take
     generated_queries = GeneratedQueries(forwarder, cluster_queries, config.query)
     admin = AdminHandlers(
         me,
@@ -370,7 +372,7 @@ def build_services(components: Components) -> Services:
             gateway,
             DocumentRequestParser(aql.parser, rules),
             DocumentRunner(gateway, forwarder, cluster_queries, updater, clock, limits.batch_response_bytes_max),
-            Sequences(gateway, updater, clock),
+            sequences,
         ),
         SearchHandlers(
             documents.parser,

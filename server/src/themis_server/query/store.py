@@ -43,6 +43,10 @@ class Collection(msgspec.Struct, frozen=True):
     """Whether writes are validated, and may get defaults."""
     routes: tuple[IndexRoute, ...] = ()
     key_fields: tuple[KeyField, ...] = ()
+    key_generators: tuple[tuple[str, str], ...] = ()
+    """The generated attributes of the schema's primary key. If that is one uuid, `primary_key` is empty."""
+    key_defaults: tuple[tuple[str, str | int], ...] = ()
+    """Those with a constant default."""
 
 
 class Graph(msgspec.Struct, frozen=True):

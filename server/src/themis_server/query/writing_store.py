@@ -60,6 +60,10 @@ class CommitService(Protocol):
         """Return the writes after a position, which is empty at first; then read the latest data."""
         ...
 
+    def take_numbers(self, collection: Collection, sequence: str, count: int) -> int:
+        """Take consecutive numbers of a sequence for the rows of a collection, for good; return the first."""
+        ...
+
     def lock_documents(
         self, keys: Sequence[bytes], evaluation_s: float, reads: StatementReads | None = None, conflicts: int = 0
     ) -> None:

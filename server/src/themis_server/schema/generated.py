@@ -1,44 +1,85 @@
-"""Generated attributes (timestamps, uuids), and splicing added attributes into a document's original JSON."""
+"""Generated attributes (times, uuids, sequences), and splicing added attributes into a document's original JSON."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from datetime import UTC, datetime
 from typing import Any, Final
 from uuid import uuid4
 
+import msgspec
+
+from themis_server._generated.names import looks_like_uuid
 from themis_server.storage import exact_json
 
-NOW: Final = "now"
 UUID: Final = "uuid"
+_SEQUENCE: Final = re.compile(r"sequence:([A-Za-z0-9_][A-Za-z0-9_.-]{0,62})")
+_TIMES: Final = {
+    "now": ("T", 23, "Z"),
+    "now_without_zone": ("T", 23, ""),
+    "now_sql": (" ", 19, ""),
+    "today": ("T", 10, ""),
+}
+"""For the time in UTC: what follows the date, how many characters are kept, and what is appended."""
+GENERATORS: Final = (*_TIMES, UUID, "sequence:NAME")
+GENERATORS_OF_0_6: Final = ("now", UUID)
+
+_DATE: Final = r"\d{4}-\d\d-\d\d"
+_TIMESTAMP: Final = rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3}}"
+_FORMS: Final = {
+    "now": re.compile(f"{_TIMESTAMP}Z", re.ASCII),
+    "now_without_zone": re.compile(_TIMESTAMP, re.ASCII),
+    "now_sql": re.compile(rf"{_DATE} \d\d:\d\d:\d\d", re.ASCII),
+    "today": re.compile(_DATE, re.ASCII),
+    UUID: re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"),
+}
+_NUMBER: Final = re.compile(r"0|-?[1-9][0-9]{0,17}")
 
 _SEPARATORS: Final = re.compile(r"[ \t\n\r,:]*")
 _read: Final = json.JSONDecoder(parse_int=float).raw_decode
 """Finds the end of a value. (Python refuses to make an int of thousands of digits.)"""
+_decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
-def generate_attributes(
-    kinds: Mapping[str, str], document: Mapping[str, Any], uuid: str | None, now_ms: int
-) -> dict[str, str]:
-    """Return the generated attributes that a document lacks.
+def is_generator(kind: str) -> bool:
+    """Whether a text is one of `GENERATORS`."""
+    return kind in _FORMS or bool(sequence_of(kind))
 
-    Args:
-        kinds: `NOW` or `UUID`, by attribute name.
-        document: as received.
-        uuid: the document's uuid if its key is generated, since the two are then the same; else None.
-        now_ms: Unix time in milliseconds.
-    """
+
+def sequence_of(kind: str) -> str:
+    """Return the name of a generator's sequence; empty if it has none."""
+    return match[1] if (match := _SEQUENCE.fullmatch(kind)) and not looks_like_uuid(match[1]) else ""
+
+
+def generate_value(kind: str, now_ms: int, new_uuid: Callable[[], object]) -> str:
+    """Return a value of any generator but a sequence."""
+    if kind == UUID:
+        return str(new_uuid())
+    separator, length, zone = _TIMES[kind]
+    return datetime.fromtimestamp(now_ms / 1000, UTC).isoformat(separator, "milliseconds")[:length] + zone
+
+
+def generate_attributes(kinds: Mapping[str, str], document: Mapping[str, Any], now_ms: int) -> dict[str, str]:
+    """Return the generated attributes that a document lacks, other than the numbers of sequences."""
     return {
-        name: _iso_timestamp(now_ms) if kind == NOW else uuid or str(uuid4())
+        name: generate_value(kind, now_ms, uuid4)
         for name, kind in kinds.items()
-        if name not in document
+        if name not in document and kind in _FORMS
     }
 
 
-def _iso_timestamp(now_ms: int) -> str:
-    return datetime.fromtimestamp(now_ms / 1000, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+def value_in_key(kind: str, text: str) -> str | int | None:
+    """Return the value that a part of a row's key spells; None if the generator makes none of that form."""
+    if kind in _FORMS:
+        return text if _FORMS[kind].fullmatch(text) else None
+    return int(text) if _NUMBER.fullmatch(text) else None
+
+
+def with_values(document: bytes, values: Mapping[str, Any]) -> bytes:
+    """Return the JSON of an object with some members set. The values of the others stay byte for byte."""
+    return msgspec.json.encode({**_decode_shallow(document), **values})
 
 
 def with_additions(document: bytes, parsed: Any, filled: Any) -> bytes:

@@ -31,6 +31,7 @@ from themis_server.worker.write_messages import (
     LastWriteRequest,
     Lock,
     LockRelease,
+    NumbersRequest,
     RecordSwap,
     RefreshRequest,
     ReplayRequest,
@@ -76,6 +77,11 @@ class CommitClient(msgspec.Struct, eq=False):
         reply = self._channel.call(ChangesRequest(self._channel.next_number(), collection, position))
         self._refresh()
         return replies.CHANGES.decode(reply)
+
+    def take_numbers(self, collection: Collection, sequence: str, count: int) -> int:
+        """Take consecutive numbers of a sequence, and return the first."""
+        request = NumbersRequest(self._channel.next_number(), collection, sequence, count)
+        return replies.NUMBER.decode(self._channel.call(request))
 
     def lock_documents(
         self, keys: Sequence[bytes], evaluation_s: float, reads: StatementReads | None = None, conflicts: int = 0

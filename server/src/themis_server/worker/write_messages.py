@@ -56,6 +56,15 @@ class ValidationRequest(msgspec.Struct, array_like=True, frozen=True, tag=55):
     updates: frozenset[bytes]
 
 
+class NumbersRequest(msgspec.Struct, array_like=True, frozen=True, tag=58):
+    """Take consecutive numbers of a sequence for the rows of a collection: `int`, the first."""
+
+    number: int
+    collection: Collection
+    sequence: str
+    count: int
+
+
 class DocumentLock(msgspec.Struct, array_like=True, frozen=True, tag=56):
     """Replace the query's reservation of documents: no value."""
 
@@ -141,6 +150,7 @@ WriteRequest = (
     | LockRelease
     | CommitRequest
     | ValidationRequest
+    | NumbersRequest
     | DocumentLock
     | LastWriteRequest
     | ChangesRequest

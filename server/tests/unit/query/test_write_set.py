@@ -11,7 +11,7 @@ from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.test_atomic_executor import bank, contents
 from server.tests.unit.query.test_write_executor import KEYS
 from themis_server._generated.names import key_of
-from themis_server.query.execution.writer import random_uuid
+from themis_server.query.execution.new_keys import random_uuid
 from themis_server.query.transactions import read_log
 
 WRITES = [

@@ -503,7 +503,9 @@ class AsyncHandleOperations(AsyncHandleMethods):
                 default.
             primary_key: The attributes that form a document's key, and are therefore unique together.
             checks: Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`.
-            generated: Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid.
+            generated: Generators for missing attributes: `now`, `now_without_zone`, `now_sql` or `today` for the time
+                in UTC, `uuid` for a new uuid, or `sequence:NAME` for the next number of a sequence. An attribute of the
+                primary key takes its value from the key, if that has one.
             foreign_keys: References to documents of the same namespace, which must exist.
 
         Raises:

@@ -656,6 +656,9 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     parent: str | None = None
     """With foreign_key_violation, the `_id` that it refers to; missing if its value is no key."""
 
+    key: str | None = None
+    """With schema_violation, if only the key is wrong: the key that the document's primary key gives."""
+
 
 class BatchItem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The outcome of one item; it has either `version` (and `doc`, if it was read) or `error`."""
@@ -1728,7 +1731,10 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
     """Named AQL check constraints, in which NEW is the document: `{"positive": "NEW.price > 0"}`."""
 
     generated: dict[str, Any] | None = None
-    """Generators for missing attributes: `now` for a timestamp string, or `uuid` for a new uuid."""
+    """Generators for missing attributes: `now`, `now_without_zone`, `now_sql` or `today` for the time in UTC, `uuid`
+    for a new uuid, or `sequence:NAME` for the next number of a sequence. An attribute of the primary key takes
+    its value from the key, if that has one.
+    """
 
     foreign_keys: list[ForeignKeyDefinition] | None = None
     """References to documents of the same namespace, which must exist."""

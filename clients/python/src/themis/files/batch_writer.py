@@ -34,6 +34,7 @@ from themis.files.constraints import Constraints, uuid_of
 from themis.files.errors import FileError
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
+from themis.primary_keys import offered_key
 
 __all__ = [
     "DUPLICATE_POLICIES",
@@ -71,6 +72,7 @@ class Rejection(NamedTuple):
     at: int
     reason: str
     is_orphan: bool = False
+    offered_key: str | None = None
 
 
 class BatchOutcome(NamedTuple):
@@ -120,7 +122,17 @@ class BatchWriter:
 
         Raises ThemisError if the errors persist.
         """
-        return self._retry(lambda: self._put(items))
+        outcome = self._retry(lambda: self._put(items))
+        # A row without its generated primary key values learns its key from a rejection. Retries keep that key.
+        keyed = {
+            one.at: (one.offered_key, items[one.at][1])
+            for one in outcome.rejected
+            if one.offered_key and None in map(items[one.at][1].get, self.constraints.generated_key)
+        }
+        if not keyed:
+            return outcome
+        others = outcome._replace(rejected=[one for one in outcome.rejected if one.at not in keyed])
+        return _sum([others, self._retry(lambda: self._put_documents(keyed, "fail"))])
 
     def put_cycles(self, cycles: Sequence[Sequence[Item]]) -> BatchOutcome:
         """Write groups of documents that refer to each other, in order. Invalid groups are found by bisection."""
@@ -267,7 +279,8 @@ class BatchWriter:
             elif isinstance(failure.error, _ROW_ERRORS):
                 is_orphan = isinstance(failure.error, ForeignKeyViolation)
                 self.has_met_orphans |= is_orphan
-                rejected.append(Rejection(indexes[failure.index], _reason(failure.error), is_orphan))
+                reason, key = _reason(failure.error), offered_key(failure.error)
+                rejected.append(Rejection(indexes[failure.index], reason, is_orphan, key))
             else:
                 raise failure.error
         return conflicts, rejected

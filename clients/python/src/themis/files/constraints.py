@@ -23,6 +23,7 @@ class Constraints(NamedTuple):
         self_references: The fields of each foreign key to the collection itself.
         mandatory: The attributes that every stored row has: they are required or have a default.
         nullable: Those of them that may be null, and that nothing fills in.
+        generated_key: The attributes of the primary key that the server generates.
     """
 
     is_ordered: bool = False
@@ -30,6 +31,7 @@ class Constraints(NamedTuple):
     primary_key: Sequence[str] = ()
     mandatory: Sequence[str] = ()
     nullable: Sequence[str] = ()
+    generated_key: Sequence[str] = ()
 
     @classmethod
     def fetch(cls, client: ThemisClient, name: str) -> Constraints:
@@ -43,7 +45,8 @@ class Constraints(NamedTuple):
         mandatory = list(dict.fromkeys([*table.schema.get("required", ()), *defaulted]))
         filled = {*defaulted, *table.generated, *table.primary_key}
         nullable = [one for one in mandatory if one not in filled and _allows_null(properties.get(one, True))]
-        return cls(has_unique or bool(references), references, table.primary_key, mandatory, nullable)
+        generated_key = [one for one in table.primary_key if one in table.generated]
+        return cls(has_unique or bool(references), references, table.primary_key, mandatory, nullable, generated_key)
 
     def parents(self, document: dict[str, Any]) -> list[str]:
         """Return the UUIDs of the rows of the same collection that a document refers to."""

@@ -20,13 +20,14 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import indexes, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
-from themis_server.schema.generated import NOW, UUID
+from themis_server.schema.generated import GENERATORS, GENERATORS_OF_0_6, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.schema_validation import FIRST_MAX
@@ -155,7 +156,7 @@ class SchemaHandlers:
             schema=_object(body.schema, "schema"),
             primary_key=() if body.primary_key is msgspec.UNSET else _key(body.primary_key),
             checks=_string_map(body.checks, "checks"),
-            generated=_string_map(body.generated, "generated", (NOW, UUID)),
+            generated=self._generators(body.generated),
             created_ms=self._clock.unix_ms(),
             asserts_formats=False,
             exact_schema=_exact_text(body.schema),
@@ -169,6 +170,16 @@ class SchemaHandlers:
             raise _invalid(str(error), error.pointer) from None
         except OffloadLimitError as error:
             raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
+
+    def _generators(self, raw: msgspec.Raw | msgspec.UnsetType) -> dict[str, str]:
+        generators = _string_map(raw, "generated")
+        for name, kind in generators.items():
+            if not is_generator(kind):
+                detail = f"the value must be one of {', '.join(GENERATORS)}, where NAME is like that of a collection"
+                raise _invalid(f"{detail}; not {kind!r:.100}", f"/generated/{name}")
+            if kind not in GENERATORS_OF_0_6:  # an older node would generate a uuid
+                self._gateway.require(Feature.GENERATORS)
+        return generators
 
 
 def _reject_unsupported(raw: bytes) -> None:
@@ -204,16 +215,13 @@ def _exact_text(schema: msgspec.Raw) -> str:
     return "" if text == exact_json.rounding_encoder()(parsed) else text.decode()
 
 
-def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str, allowed: Sequence[str] = ()) -> dict[str, str]:
+def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str) -> dict[str, str]:
     values = _object(raw, what)
     if len(values) > _CHECKS_MAX:
         raise _invalid(f"at most {_CHECKS_MAX} {what} are allowed", f"/{what}")
     for name, value in values.items():
-        if not isinstance(value, str) or (allowed and value not in allowed):
-            raise _invalid(
-                f"the value must be one of {', '.join(allowed)}" if allowed else "the value must be a string",
-                f"/{what}/{name}",
-            )
+        if not isinstance(value, str):
+            raise _invalid("the value must be a string", f"/{what}/{name}")
     return values
 
 

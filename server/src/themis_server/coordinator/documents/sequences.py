@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+from dataclasses import dataclass
 from typing import Final
+from weakref import WeakValueDictionary
 
 import msgspec
 
-from themis_server._generated.names import Key
+from themis_server._generated.names import Key, key_of
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
@@ -21,9 +24,17 @@ from themis_server.lru import LruCache
 from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
+from themis_server.security.rights import SYSTEM
 
 _VALUE_MAX: Final = (1 << 53) - 1
-_INCREMENT: Final = parse_changes(b'{"inc": {"value": 1}}')
+
+
+@dataclass
+class _Increment:
+    """The numbers that writes have asked for since the last increment of a sequence began."""
+
+    first: asyncio.Task[int]
+    count: int = 0
 
 
 class Sequences:
@@ -35,12 +46,45 @@ class Sequences:
         self._clock = clock
         self._unsuspended = LruCache[int, bool](10_000)
         """By collection id. It stays true, because a recovery restarts every node."""
+        self._waiting: dict[tuple[str, str], _Increment] = {}
+        self._turns = WeakValueDictionary[tuple[str, str], asyncio.Lock]()
 
     async def next_value(
         self, context: RequestContext, namespace: str, sequence: Key, idempotency_key: str | None
     ) -> tuple[int, bool]:
         """Return the next number, and whether it is a replay; raises `ThemisServerError`."""
-        update = DocumentUpdate(QualifiedName(namespace, SEQUENCES), sequence, _INCREMENT, upsert=True)
+        return await self._increment(context, namespace, sequence, 1, idempotency_key)
+
+    async def take(self, namespace: str, sequence: str, count: int) -> int:
+        """The `TakeNumbers` of the defaults of schemas. Concurrent writes share one increment."""
+        if (increment := self._waiting.get(name := (namespace, sequence))) is None:
+            increment = self._waiting[name] = _Increment(asyncio.create_task(self._take_waiting(namespace, sequence)))
+            increment.first.add_done_callback(lambda task: task.cancelled() or task.exception())  # none may wait
+        offset = increment.count
+        increment.count += count
+        try:
+            return await asyncio.shield(increment.first) + offset
+        except ThemisServerError as error:
+            detail = f"the sequence {sequence} has given no number: {error.detail}"
+            if error.code == ErrorCode.QUERY_FAILED:
+                raise ThemisServerError(ErrorCode.SCHEMA_VIOLATION, detail, violations=[]) from None
+            if error.retryable(with_key=True):  # at worst it leaves a gap
+                raise not_ready(detail) from None
+            raise ThemisServerError(error.code, detail, **error.fields) from None
+
+    async def _take_waiting(self, namespace: str, sequence: str) -> int:
+        async with self._turns.setdefault((namespace, sequence), asyncio.Lock()):
+            count, context = self._waiting.pop((namespace, sequence)).count, self._gateway.context(principal=SYSTEM)
+            last, _ = await self._increment(context, namespace, key_of(sequence), count, None)
+        if last < count - 1:
+            raise _out_of_range(sequence)
+        return last - count + 1
+
+    async def _increment(
+        self, context: RequestContext, namespace: str, sequence: Key, count: int, idempotency_key: str | None
+    ) -> tuple[int, bool]:
+        changes = parse_changes(b'{"inc": {"value": %d}}' % count)
+        update = DocumentUpdate(QualifiedName(namespace, SEQUENCES), sequence, changes, upsert=True)
         await self._require_usable(context, update)
         provenance = Provenance(self._gateway.routing.me)
         try:
@@ -52,8 +96,7 @@ class Sequences:
             updated = await self._updater.update(context, update, idempotency_key, provenance)
         value = msgspec.json.decode(updated.json)["value"]
         if not isinstance(value, int) or not 0 <= value <= _VALUE_MAX:
-            detail = f"the next value is not an integer from 0 to {_VALUE_MAX}: correct {SEQUENCES}/{updated.key}"
-            raise ThemisServerError(ErrorCode.QUERY_FAILED, detail)
+            raise _out_of_range(updated.key)
         return value, updated.replayed
 
     async def _require_usable(self, context: RequestContext, update: DocumentUpdate) -> None:
@@ -81,3 +124,8 @@ class Sequences:
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_EXISTS:
                 raise
+
+
+def _out_of_range(sequence: str) -> ThemisServerError:
+    detail = f"the next value is not an integer from 0 to {_VALUE_MAX}: correct {SEQUENCES}/{sequence}"
+    return ThemisServerError(ErrorCode.QUERY_FAILED, detail)

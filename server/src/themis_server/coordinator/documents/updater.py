@@ -134,8 +134,8 @@ class DocumentUpdater:
             detail = f"the updated document would have {len(document)} bytes (limit {bytes_max}); split it"
             raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, detail, limit=bytes_max)
         self._validate(document)
-        put = Write(WriteOp.PUT, 0 if collection is None else collection.id, uuid_to_bytes(update.key.uuid), document)
-        put = with_normalized_ends(put)
+        number, uuid = 0 if collection is None else collection.id, uuid_to_bytes(update.key.uuid)
+        put = with_normalized_ends(Write(WriteOp.PUT, number, uuid, document, name=update.key.name))
         if collection is None:
             return put.document
         return await self._gateway.writes.with_defaults(collection, put, is_update=current is not None)

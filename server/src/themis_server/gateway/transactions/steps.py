@@ -9,6 +9,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import CommandBuilder
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.sequence_defaults import with_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
 from themis_server.gateway.validation import document_after, may_complete, validate_patch, validate_put
@@ -124,8 +125,9 @@ class EntityState:
         if write.op == WriteOp.PATCH:
             stored = values.pack(self.version, self.document or b"", self.name)
             return (await validate_patch(collection, write, stored, bytes_max, enforce=enforce))[0]
+        (put,) = await with_numbers(commands.take_numbers, collection.namespace, collection.schema, [write])
         put = await validate_put(
-            collection, write, commands.now_ms(), bytes_max, is_update=self.is_update, enforce=enforce
+            collection, put, commands.now_ms(), bytes_max, is_update=self.is_update, enforce=enforce
         )
         self.is_defaulted = put.document != write.document
         return put

@@ -23,6 +23,7 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.routing.router import Router
+from themis_server.gateway.sequence_defaults import with_numbers_in
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
@@ -284,13 +285,14 @@ class Transaction:
 
         if inspected := {*read, *validated}:
             await self.read([item.entity_key for item in items if must_read(item.write)])
-        written = set[int]()
-        for count, (item, origin) in enumerate(zip(items, origins, strict=True), 1):
+        written, writes = set[int](), [item.write for item in items]
+        await with_numbers_in(self.commands.take_numbers, [handles[one].collection for one in validated], writes)
+        for count, (item, write, origin) in enumerate(zip(items, writes, origins, strict=True), 1):
             if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
-            write, key = item.write, item.entity_key
+            key = item.entity_key
             if write.collection in inspected:
-                result = await self._inspect(item, is_valid=is_evaluated, is_read=must_read(write))
+                result = await self._inspect(item, write, is_valid=is_evaluated, is_read=must_read(write))
                 if not isinstance(result, Write):
                     self.reject(origin, result)
                     continue
@@ -313,9 +315,9 @@ class Transaction:
         if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
-    async def _inspect(self, item: Item, *, is_valid: bool, is_read: bool) -> Write | ItemFailure:
+    async def _inspect(self, item: Item, write: Write, *, is_valid: bool, is_read: bool) -> Write | ItemFailure:
         """Return a write with its defaults, and conditional on what was read; or why it fails."""
-        collection, write, key = item.handle.collection, item.write, item.entity_key
+        collection, key = item.handle.collection, item.entity_key
         try:
             if not is_valid:
                 now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max

@@ -12,10 +12,11 @@ from typing import Final
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.errors import QueryError
+from themis_server.query.execution.new_keys import derived_key, random_uuid
 from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.writer import Writer, random_uuid, target_key, without_system
+from themis_server.query.execution.writer import Writer, target_key, without_system
 from themis_server.query.planner.steps import Modify, ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
@@ -23,7 +24,7 @@ from themis_server.query.writes.context import writing_store
 from themis_server.query.writes.pending_write import Document, Row
 from themis_server.query.writes.placeholders import first_placeholder, random_prefix
 from themis_server.query.writes.tracking_store import TrackingStore
-from themis_server.schema.keys import InvalidPrimaryKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey
 from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 
@@ -92,10 +93,7 @@ def _prepare(run: Run, step: Modify, row: Row) -> tuple[Write, Document | None]:
 
 
 def _new_key(run: Run, collection: Collection, document: Document) -> tuple[bytes, str]:
-    if not collection.primary_key:
-        return random_uuid(run.key_random.getrandbits(128)), ""
-    uuid, name = row_key(document, collection.primary_key)
-    return uuid_to_bytes(uuid), name
+    return derived_key(collection, document) or (random_uuid(run.key_random.getrandbits(128)), "")
 
 
 def _required_version(row: Row, options: ModifyOptions) -> tuple[int, ...]:

@@ -145,6 +145,7 @@ class Upserter(Writer):
             self._index = None if self._would_outgrow_memory() else self._validated_index
         source = self._read_ahead(iter(rows), itemgetter(0))
         for number, (values, document, arguments, *rest) in enumerate(source):
+            self._rows_left = len(rows) - number
             example = values if self._paths else partial(search.matches, *values)
             self._upsert(_Upsert(number, example, document, partial(update, *arguments), tuple(rest), self._key_bits()))
         self._flush()

@@ -17,9 +17,10 @@ from typing import Any, Final, TypeGuard
 import msgspec
 
 from themis_server._generated.names import InvalidName
-from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.errors import MisorderedWriteError, Number, QueryError, RefusedWriteError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
+from themis_server.query.execution.new_keys import derived_key, generate_key_values, lacks_key_values, random_uuid
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import parse_key, uuid_of
 from themis_server.query.planner.steps import ModifyOptions
@@ -30,14 +31,12 @@ from themis_server.query.writes.pending_write import Document, PendingWrite, Row
 from themis_server.query.writes.retries import Conflict, too_many_writes
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.query.writes.write_log import BATCH_MAX, NOT_RETAINED
-from themis_server.schema.keys import InvalidPrimaryKey, row_key
+from themis_server.schema.keys import InvalidPrimaryKey
 from themis_server.storage import exact_json, values
 from themis_server.storage.writes import Write, WriteOp
 
 _Numbered = tuple[int, Row]
 
-_UUID_RANDOM_BITS: Final = ~(0xF << 76 | 0x3 << 62)
-_UUID_VERSION_4: Final = 0x4 << 76 | 0x2 << 62
 _decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _MISSING: Final = object()
 
@@ -48,6 +47,8 @@ class Writer:
     _needs_new = False
     """Whether anything looks at the new documents."""
     _needs_old = True
+    _rows_left = 1
+    """How many rows may still need a new key."""
 
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
@@ -70,9 +71,9 @@ class Writer:
         with self.store.untracked():
             self.collection = self.store.collection(self.collection.name) or self.collection
 
-    def insert(self, rows: Iterable[Row]) -> Iterator[Row]:
+    def insert(self, rows: RowBuffer) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""
-        done = RowBuffer(self.run)
+        done, self._rows_left = RowBuffer(self.run), len(rows)
         for batch in _batches(map(self._prepare_insert, rows)):
             self.write(batch)
             for pending in batch if self.returns_rows else ():
@@ -98,8 +99,10 @@ class Writer:
         document = self.require_object(row[0])
         given = document.get("_key")
         plain = without_system(document)
-        uuid, name = self._new_key(document, plain, key_bits) if given is None else _given_key(given)
+        known = self._row_key(plain, key_bits) if given is None else _given_key(given)
+        uuid, name = known or self._random_key(plain, key_bits)
         overwrite = self.options.overwrite
+        self._rows_left -= 1
 
         def make(old: Document | None) -> Document:
             if old is None:
@@ -110,18 +113,32 @@ class Writer:
             return old if overwrite == "ignore" else self.apply_change(old, document, replaces=overwrite == "replace")
 
         exists = False if overwrite in ("conflict", "ignore") else None
-        is_fresh = given is None and not self.collection.primary_key
+        is_fresh = known is None and not self.collection.primary_key
         return PendingWrite(
             row[1:], uuid, name, make, exists, merges=overwrite == "update", has_fresh_key=is_fresh, inserted=plain
         )
 
-    def _new_key(self, document: Document, plain: Document, key_bits: int | None) -> tuple[bytes, str]:
-        """Return the key of a document without `_key`: derived from the primary key, or a new uuid."""
-        if self.collection.primary_key:
+    def _row_key(self, plain: Document, key_bits: int | None) -> tuple[bytes, str] | None:
+        """Return the key that a document's primary key gives it, if any."""
+        if self.collection.primary_key or self.collection.key_generators:
             with suppress(InvalidPrimaryKey):  # schema validation will report the missing attribute
-                uuid, name = row_key(document, self.collection.primary_key)
-                return uuid_to_bytes(uuid), name
-        return self.writes.earlier_uuid(self._target, plain) or random_uuid(key_bits or self._key_bits()), ""
+                if not lacks_key_values(self.collection, plain):
+                    return derived_key(self.collection, plain)
+                return self.writes.earlier_key(self._target, plain) or self._generate_row_key(plain, key_bits)
+        return None
+
+    def _generate_row_key(self, plain: Document, key_bits: int | None) -> tuple[bytes, str] | None:
+        """The schema takes generated values from the name, which leaves the document the same in each evaluation."""
+        bits = key_bits or self._key_bits()
+        number = partial(self.writes.key_numbers.number, self.collection, key_bits=bits, rows_left=self._rows_left)
+        generated = generate_key_values(self.collection, plain, bits, self.run.now_ms, number)
+        key = derived_key(self.collection, plain | generated)
+        if key is not None and not key[1]:
+            plain |= generated
+        return key
+
+    def _random_key(self, plain: Document, key_bits: int | None) -> tuple[bytes, str]:
+        return self.writes.earlier_key(self._target, plain) or (random_uuid(key_bits or self._key_bits()), "")
 
     def _key_bits(self) -> int:
         return self.writes.key_bits(self._target)
@@ -402,11 +419,6 @@ def _given_key(value: Any) -> tuple[bytes, str]:
         return parse_key(value)
     except InvalidName as error:
         raise QueryError(Number.KEY_BAD, str(error)) from None
-
-
-def random_uuid(bits: int) -> bytes:
-    """Return the UUID of version 4 (RFC 9562) for 128 random bits."""
-    return (bits & _UUID_RANDOM_BITS | _UUID_VERSION_4).to_bytes(16)
 
 
 def _coalesced(to_write: Callable[[Row], PendingWrite], rows: Sequence[_Numbered]) -> PendingWrite:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from random import Random
 from typing import Final, NamedTuple, cast
 
@@ -12,6 +13,7 @@ from themis_server.query.errors import Number
 from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection, Refusal
+from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.query.writing_store import WritingStore
 
 _KEY_SEED_BITS: Final = 128
@@ -65,6 +67,11 @@ class WriteContext:
         self.limits = self.store.transaction_limits
         self.summary = summary
         self.findings = Findings(run.key_random)
+
+    @cached_property
+    def key_numbers(self) -> KeyNumbers:
+        """The numbers that its inserts have taken."""
+        return KeyNumbers(self.store, self.run.spill)
 
 
 class Checkpoint(NamedTuple):

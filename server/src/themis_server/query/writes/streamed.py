@@ -62,10 +62,12 @@ class StreamedWrites(WriteSet):
             overlay.leading = before if (remainder := self._remainder_of(name)) and remainder.has_limit else removed
         return self._overlays.get(name)
 
-    def earlier_uuid(self, target: WrittenCollection, document: Document) -> bytes | None:
+    def earlier_key(self, target: WrittenCollection, document: Document) -> tuple[bytes, str] | None:
         """Return the key under which an earlier evaluation has inserted such a document."""
         name = target.collection.name
-        return self._log.generated_uuid(name, exact_json.encode(document)) if self._log.unreplayed(name) else None
+        if not self._log.unreplayed(name):
+            return None
+        return self._log.generated_key(name, exact_json.encode(document), is_named=bool(target.collection.primary_key))
 
     def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
         """Give the write an unsatisfiable precondition, which also aborts the rest of its atomic batch."""

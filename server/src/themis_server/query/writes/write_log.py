@@ -70,7 +70,7 @@ class WriteLog:
         self._bytes_max = LOG_BYTES_MAX if spill is None else min(LOG_BYTES_MAX, spill.memory_bytes_max // 4)
         self._room = self._bytes_max if retains else 0
         self._unreplayed: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
-        self._generated: dict[tuple[str, bytes], deque[bytes]] = {}
+        self._generated: dict[tuple[str, bytes, bool], deque[Write]] = {}
 
     @property
     def room(self) -> float:
@@ -98,17 +98,20 @@ class WriteLog:
             if write.collection == complete:
                 continue
             self._unreplayed.setdefault(write.collection, {}).setdefault(write.record.uuid, deque()).append(write)
-            if write.before is None and not write.record.name:
-                self._generated.setdefault((write.collection, write.record.document), deque()).append(write.record.uuid)
+            if write.before is None:
+                inserted = write.collection, write.record.document, bool(write.record.name)
+                self._generated.setdefault(inserted, deque()).append(write.record)
 
     def unreplayed(self, collection: str) -> Mapping[bytes, Sequence[CommittedWrite]]:
         """Return, by uuid, the committed writes that this evaluation has not reached yet."""
         return self._unreplayed.get(collection, {})
 
-    def generated_uuid(self, collection: str, document: bytes) -> bytes | None:
-        """Return the key that an earlier evaluation has generated for such a document."""
-        uuids = self._generated.get((collection, document))
-        return uuids.popleft() if uuids else None
+    def generated_key(self, collection: str, document: bytes, *, is_named: bool) -> tuple[bytes, str] | None:
+        """Return the uuid and the name that an earlier evaluation has generated for such a document."""
+        if not (records := self._generated.get((collection, document, is_named))):
+            return None
+        record = records.popleft()
+        return record.uuid, record.name
 
     def check_replayed(self) -> None:
         """Raise `QueryError` if the evaluation skipped a committed write."""

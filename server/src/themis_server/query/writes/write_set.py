@@ -25,6 +25,7 @@ from themis_server.query.parts.sources import SourceRows
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
 from themis_server.query.writes.context import WriteContext
+from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.query.writes.missed_searches import SearchValidator
 from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import Document, PendingWrite
@@ -144,7 +145,12 @@ class WriteSet(ABC):
         """Return the random bits of a new key."""
         return self._run.key_random.getrandbits(128)
 
-    def earlier_uuid(self, target: WrittenCollection, document: Document) -> bytes | None:
+    @property
+    def key_numbers(self) -> KeyNumbers:
+        """The source of the numbers in new keys."""
+        return self._query.key_numbers
+
+    def earlier_key(self, target: WrittenCollection, document: Document) -> tuple[bytes, str] | None:
         """Return the key that an earlier evaluation has generated for such a document, and committed."""
         return None
 

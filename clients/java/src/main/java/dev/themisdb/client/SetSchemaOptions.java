@@ -90,8 +90,10 @@ public final class SetSchemaOptions {
   }
 
   /**
-   * Generators for missing attributes: {@code now} for a timestamp string, or {@code uuid} for a
-   * new uuid.
+   * Generators for missing attributes: {@code now}, {@code now_without_zone}, {@code now_sql} or
+   * {@code today} for the time in UTC, {@code uuid} for a new uuid, or {@code sequence:NAME} for
+   * the next number of a sequence. An attribute of the primary key takes its value from the key, if
+   * that has one.
    *
    * @return the value, or null if unset
    */
@@ -142,8 +144,10 @@ public final class SetSchemaOptions {
     }
 
     /**
-     * Generators for missing attributes: {@code now} for a timestamp string, or {@code uuid} for a
-     * new uuid.
+     * Generators for missing attributes: {@code now}, {@code now_without_zone}, {@code now_sql} or
+     * {@code today} for the time in UTC, {@code uuid} for a new uuid, or {@code sequence:NAME} for
+     * the next number of a sequence. An attribute of the primary key takes its value from the key,
+     * if that has one.
      *
      * @param generated the value
      * @return this builder

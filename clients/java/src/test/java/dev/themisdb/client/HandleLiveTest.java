@@ -115,6 +115,17 @@ class HandleLiveTest {
     assertEquals(checks, again.checks());
   }
 
+  @Test
+  void putManyTakesTheKeysOfASequenceAndReplacesNoRow() {
+    rows().create("relational");
+    ObjectNode generated = new ObjectMapper().createObjectNode().put("id", "sequence:ids");
+    var options = SetSchemaOptions.builder().primaryKey(List.of("id")).generated(generated).build();
+    rows().setSchema(generated.objectNode(), options);
+    var documents = List.of(Map.of("n", 1), Map.of("id", 3), Map.of("n", 2));
+    assertEquals(List.of("1", "3", "2"), rows().putMany(documents).keys());
+    assertThrows(PutManyException.class, () -> rows().putMany(List.of(Map.of("n", 3))));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void putManyDerivesPrimaryKeysAndLastWriteWins(boolean async) throws Exception {

@@ -186,14 +186,18 @@ public final class EntityFlows {
 
   /** Returns the key that a schema demands in place of a generated one. */
   static String primaryKeyOrThrow(ThemisException error) {
-    String primaryKey =
-        error instanceof SchemaViolationException violation
-            ? violation.problem().path("key").textValue()
-            : null;
+    String primaryKey = offeredKey(error);
     if (primaryKey == null) {
       throw error;
     }
     return primaryKey;
+  }
+
+  /** Returns the key under which the server would accept a rejected row, if there is one. */
+  static @Nullable String offeredKey(ThemisException error) {
+    return error instanceof SchemaViolationException violation
+        ? violation.problem().path("key").textValue()
+        : null;
   }
 
   static String newUuid(WriteOptions options) {

@@ -459,11 +459,19 @@ public final class PutMany {
           failure != null && (batch.generated.get(i) || fetchedKey != null)
               ? primaryKeyAddress(entry.document())
               : null;
+      String offered =
+          failure != null && batch.generated.get(i)
+              ? EntityFlows.offeredKey(failure.error())
+              : null;
       if (sent.error != null) {
         fail(position, key, key, sent.error);
       } else if (own != null) {
         repeated.add(own.urn().uuid());
         resend.entries.add(PutEntry.of(SystemAttributes.keyOf(own), entry.document()));
+        resend.positions.add(position);
+      } else if (offered != null) {
+        // The server has generated the key, so it must not replace a row.
+        resend.entries.add(PutEntry.of(offered, entry.document(), 0));
         resend.positions.add(position);
       } else if (fetchedKey != null
           && failure != null

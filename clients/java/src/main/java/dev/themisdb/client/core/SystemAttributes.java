@@ -93,8 +93,8 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
     StringJoiner key = new StringJoiner(",");
     for (String column : columns) {
       JsonNode value =
-          document.has(column)
-              ? document.get(column)
+          document.has(column) || schema.generated().has(column)
+              ? document.path(column)
               : schema.schema().path("properties").path(column).path("default");
       if (!value.isTextual() && !value.isIntegralNumber()) {
         return null;

@@ -263,6 +263,7 @@ public final class TransactionFlows {
 
   private Step<String> insertWithoutKey(Urn template, Json.Encoded plain) {
     return primaryKey(plain)
+        .then(key -> key.isPresent() ? Step.done(key) : generatedKey(plain))
         .then(
             key -> {
               if (key.isPresent()) {
@@ -342,20 +343,25 @@ public final class TransactionFlows {
 
   private Step<Boolean> putByOwnKey(Urn template, Json.Encoded document) {
     SystemAttributes own = SystemAttributes.of(json, document, template);
-    Step<Address> target =
-        own.address() != null
-            ? Step.done(own.address())
-            : primaryKey(own.document())
-                .map(
-                    key -> Address.of(template, key.orElseGet(() -> UUID.randomUUID().toString())));
-    return target.then(
-        address ->
-            validatePatch(address)
-                .map(
-                    valid -> {
-                      buffer.put(address, own.document());
-                      return true;
-                    }));
+    Address address = own.address();
+    if (address != null) {
+      return replace(address, own.document());
+    }
+    return primaryKey(own.document())
+        .then(
+            key ->
+                key.isPresent()
+                    ? replace(Address.of(template, key.get()), own.document())
+                    : insertWithoutKey(template, own.document()).map(created -> true));
+  }
+
+  private Step<Boolean> replace(Address address, Json.Encoded document) {
+    return validatePatch(address)
+        .map(
+            valid -> {
+              buffer.put(address, document);
+              return true;
+            });
   }
 
   /** Schedules a call, passing it a placeholder URN in the collection. */
@@ -419,6 +425,15 @@ public final class TransactionFlows {
                 found
                     .filter(schema -> !schema.primaryKey().isEmpty())
                     .map(schema -> SystemAttributes.primaryKeyOf(json.document(document), schema)));
+  }
+
+  private Step<Optional<String>> generatedKey(Json.Encoded document) {
+    return schema()
+        .then(
+            found ->
+                found.isEmpty()
+                    ? Step.done(Optional.empty())
+                    : GeneratedKeys.generate(core, namespace, document, found.get()));
   }
 
   private Step<Optional<CollectionSchema>> schema() {

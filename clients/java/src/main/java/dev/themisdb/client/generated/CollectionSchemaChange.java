@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
  *     "NEW.price > 0"}}; null if absent
- * @param generated generators for missing attributes: {@code now} for a timestamp string, or {@code
- *     uuid} for a new uuid; null if absent
+ * @param generated generators for missing attributes: {@code now}, {@code now_without_zone}, {@code
+ *     now_sql} or {@code today} for the time in UTC, {@code uuid} for a new uuid, or {@code
+ *     sequence:NAME} for the next number of a sequence. An attribute of the primary key takes its
+ *     value from the key, if that has one; null if absent
  * @param foreignKeys references to documents of the same namespace, which must exist; null if
  *     absent
  */
@@ -41,8 +43,10 @@ public record CollectionSchemaChange(
    *     null if absent
    * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
    *     "NEW.price > 0"}}; null if absent
-   * @param generated generators for missing attributes: {@code now} for a timestamp string, or
-   *     {@code uuid} for a new uuid; null if absent
+   * @param generated generators for missing attributes: {@code now}, {@code now_without_zone},
+   *     {@code now_sql} or {@code today} for the time in UTC, {@code uuid} for a new uuid, or
+   *     {@code sequence:NAME} for the next number of a sequence. An attribute of the primary key
+   *     takes its value from the key, if that has one; null if absent
    * @param foreignKeys references to documents of the same namespace, which must exist; null if
    *     absent
    */
@@ -62,8 +66,10 @@ public record CollectionSchemaChange(
    *     null if absent
    * @param checks named AQL check constraints, in which NEW is the document: {@code {"positive":
    *     "NEW.price > 0"}}; null if absent
-   * @param generated generators for missing attributes: {@code now} for a timestamp string, or
-   *     {@code uuid} for a new uuid; null if absent
+   * @param generated generators for missing attributes: {@code now}, {@code now_without_zone},
+   *     {@code now_sql} or {@code today} for the time in UTC, {@code uuid} for a new uuid, or
+   *     {@code sequence:NAME} for the next number of a sequence. An attribute of the primary key
+   *     takes its value from the key, if that has one; null if absent
    */
   public CollectionSchemaChange(
       ObjectNode schema,
