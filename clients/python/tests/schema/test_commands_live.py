@@ -4,23 +4,20 @@ from __future__ import annotations
 
 import json
 import signal
-import subprocess
-import sys
-import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import msgspec
 import pytest
 
+from clients.python.tests.schema.project import Project, project, server, until
 from clients.python.tests.schema.random_schemas import assert_matches, random_files
-from themis import EdgeDefinition, ForeignKeyDefinition, ThemisClient
-from themis.cli import main
+from themis import EdgeDefinition, ForeignKeyDefinition
 from themis.schema.file_format import SchemaFile
 from themis.schema.file_plan import FilePlan
 from tools.matrices import is_sampled, seeds
+
+__all__ = ["project", "server"]
 
 SHOP = Path(__file__).with_name("shop.yaml").read_text(encoding="utf-8")
 TABLES = "collections:\n  log: {model: document}\n"
@@ -28,74 +25,8 @@ ONE_BY_ONE = "// themis: no-transaction\n"
 SLOW = "INSERT {step: 'slow', waited: SLEEP(DOCUMENT(gate, 'pause').s || 0)} INTO log;\n"
 
 
-class Project:
-    """A directory of files, and the namespace that they are applied to."""
-
-    def __init__(self, db: ThemisClient, url: str, root: Path, capsys: pytest.CaptureFixture[str]) -> None:
-        self.db, self.root, self._capsys = db, root, capsys
-        self._flags = ["--url", url, "--namespace", db.namespace]
-
-    def write(self, name: str, text: str) -> str:
-        (self.root / name).write_text(text, encoding="utf-8")
-        return str(self.root / name)
-
-    def run(self, *arguments: str, status: int = 0) -> str:
-        returned, output = main([*arguments, *self._flags]), "".join(self._capsys.readouterr())
-        assert returned == status, output
-        return output.replace(f"{self.root}/", "")
-
-    def schema(self, action: str, text: str, *flags: str, status: int = 0) -> str:
-        return self.run("schema", action, self.write("s.yaml", text), *flags, status=status)
-
-    def migrate(self, *flags: str, status: int = 0) -> str:
-        return self.run("migrate", str(self.root), *flags, status=status)
-
-    def log(self) -> list[str]:
-        return sorted(self.db.query("FOR l IN log RETURN l.step"))
-
-    @contextmanager
-    def deployment(self, *flags: str) -> Iterator[subprocess.Popen[str]]:
-        command = [str(Path(sys.executable).with_name("themis")), "migrate", str(self.root), *flags, *self._flags]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
-            try:
-                yield process
-            finally:
-                process.kill()
-
-    @contextmanager
-    def stuck_deployment(self) -> Iterator[subprocess.Popen[str]]:
-        """A run that is in the statement `SLOW`. A later run passes that quickly."""
-        self.db.collection("gate").put("pause", {"s": 60})
-        with self.deployment("--lease", "1") as process:
-            until(self._is_stuck)
-            yield process
-        self.db.collection("gate").delete("pause")
-
-    def _is_stuck(self) -> bool:
-        record = self.db.get("document", "_migrations", "2") or {}
-        return any(
-            one.namespace == self.db.namespace
-            and "SLEEP" in one.query
-            and ("_migrations" in one.query or one.query_id == record.get("query_id"))
-            for one in self.db.running_queries().items
-        )
-
-
-def until(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
-
-
 def insert(*steps: str) -> str:
     return "".join(f"INSERT {{step: '{step}'}} INTO log;\n" for step in steps)
-
-
-@pytest.fixture
-def project(endpoint: str, namespace: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Iterator[Project]:
-    with ThemisClient(endpoint, namespace=namespace) as db:
-        yield Project(db, endpoint, tmp_path, capsys)
 
 
 def test_a_file_is_dumped_as_it_was_applied_and_other_spellings_are_no_change(project: Project) -> None:
@@ -178,13 +109,12 @@ def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project
     assert "cannot be changed" in project.schema("apply", text.replace("document", "graph"), "--allow-drop", status=1)
     assert "drop collection old" in project.schema("apply", text, status=1)
     assert project.run("schema", "dump") == before
-    for _ in range(2):
-        assert "not for 1 of the existing" in project.schema("apply", text, "--allow-drop", status=1)
+    assert "keys: bad\nNothing was changed" in project.schema("apply", text, "--allow-drop", status=1)
+    assert project.run("schema", "dump") == before
     db.collection("a").delete("bad")
     text += "    indexes:\n      n: {fields: [n], unique: true}\n"
     assert "s.yaml:6:7: the index n" in project.schema("apply", text, "--allow-drop", status=1)
     db.collection("a").delete("y")
-    until(lambda: db.get_schema("a").state == "valid")
     project.schema("apply", text, "--partial")
     assert db.collection("old").get("k") == {}
     project.schema("apply", "collections: {old: drop}", "--partial", "--allow-drop")
@@ -229,7 +159,8 @@ def test_a_definition_that_does_not_hold_is_no_match(project: Project) -> None:
 
 
 @pytest.mark.parametrize("seed", seeds(1 if is_sampled() else 5))
-def test_any_schema_can_be_changed_into_any_other(project: Project, seed: int) -> None:
+@pytest.mark.parametrize("server", ["staging", pytest.param("old", marks=pytest.mark.full)], indirect=True)
+def test_any_schema_can_be_changed_into_any_other(project: Project, server: str, seed: int) -> None:
     def plan(file: dict[str, Any]) -> FilePlan:
         return FilePlan(project.db, SchemaFile("f", json.dumps(file)), is_partial=False)
 

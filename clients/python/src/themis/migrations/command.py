@@ -17,7 +17,7 @@ from themis.migrations.lease import Lease
 from themis.schema.command import DIFFERS, add_allow_drop_flag, report, run_with_client
 from themis.schema.errors import SchemaError
 from themis.schema.file_format import SchemaFile
-from themis.schema.file_plan import FilePlan
+from themis.schema.file_plan import apply_file
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
@@ -120,5 +120,5 @@ def _run_pending(
         if isinstance(work, AqlRunner):
             work.run(resolutions.get(migration.number))
         else:
-            FilePlan(client, work, is_partial=True).apply(announce, allow_drop=options.allow_drop)
+            apply_file(client, work, announce, is_partial=True, allow_drop=options.allow_drop)
             history.save(Record.applied(migration))

@@ -2,7 +2,10 @@
 
 - `definitions` describes a namespace without its rows, and fetches that description.
 - `planner` compares two descriptions and orders the `steps` between them. It does no I/O.
-- `changes` runs the steps, and `validation` waits for the index builds and checks that they start.
+- `defects` finds what exists but does not hold.
+- `staged_change` drives the server's job that changes everything or nothing, and `atomic` makes one of a plan.
+- Where the server cannot stage a plan, `stepwise` takes it in a safe order and undoes a failure.
+- `changes` runs steps, and `validation` waits for the index builds and checks that they start.
 - `yaml_text` is the syntax of schema files, `file_format` their structure, and `keywords` finds typos in a JSON Schema.
 - `file_plan` checks a file with the server's help, and plans its changes. `command` is `themis schema`.
 

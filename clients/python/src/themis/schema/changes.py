@@ -24,7 +24,7 @@ def run_steps(client: ThemisClient, steps: Iterable[Step], report: Report) -> No
         try:
             step.run(client)
         except ApiError as error:
-            raise SchemaError(f"cannot {step.summary}: {reason_of(error)}", step.location) from error
+            raise SchemaError(f"cannot {step.summary}: {reason_of(error)}", step.location or step.target) from error
 
 
 def apply_definition(

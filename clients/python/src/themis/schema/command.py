@@ -14,7 +14,7 @@ from themis.flags import add_connection_flags, create_client
 from themis.schema.definitions import fetch_namespace
 from themis.schema.errors import SchemaError
 from themis.schema.file_format import SchemaFile, format_file
-from themis.schema.file_plan import FilePlan
+from themis.schema.file_plan import FilePlan, apply_file
 from themis.schema.yaml_text import read_text
 from themis.shell.errors import format_error
 from themis.shell.text import escape_controls
@@ -33,7 +33,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     dump.add_argument("file", metavar="FILE", nargs="?", default="-", help="file to write (default: standard output)")
     diff = actions.add_parser("diff", help="check a file, and show the steps that apply would take")
     diff.add_argument("--check", action="store_true", help=f"exit with {DIFFERS} unless the namespace matches the file")
-    apply = actions.add_parser("apply", help="make the namespace match a file, and wait for validation")
+    apply = actions.add_parser("apply", help="make the namespace match a file, all or nothing")
     add_allow_drop_flag(apply)
     for action in (diff, apply):
         action.add_argument("file", metavar="FILE", type=Path, help="schema file, in YAML or JSON")
@@ -93,12 +93,12 @@ def _dump(client: ThemisClient, options: argparse.Namespace) -> int:
     return 0
 
 
-def _plan(client: ThemisClient, options: argparse.Namespace) -> FilePlan:
-    return FilePlan(client, SchemaFile(str(options.file), read_text(options.file)), is_partial=options.partial)
+def _file(options: argparse.Namespace) -> SchemaFile:
+    return SchemaFile(str(options.file), read_text(options.file))
 
 
 def _diff(client: ThemisClient, options: argparse.Namespace) -> int:
-    plan = _plan(client, options)
+    plan = FilePlan(client, _file(options), is_partial=options.partial)
     lines = [*map(str, plan.steps), *(defect.description for defect in plan.defects)]
     print(_printable("\n".join(lines)) or f"The namespace {client.namespace} matches {options.file}.")
     if any(step.is_drop for step in plan.steps):
@@ -107,6 +107,6 @@ def _diff(client: ThemisClient, options: argparse.Namespace) -> int:
 
 
 def _apply(client: ThemisClient, options: argparse.Namespace) -> int:
-    _plan(client, options).apply(report, allow_drop=options.allow_drop)
+    apply_file(client, _file(options), report, is_partial=options.partial, allow_drop=options.allow_drop)
     report(f"The namespace {client.namespace} matches {options.file}.")
     return 0

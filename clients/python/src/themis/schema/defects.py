@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from themis import ThemisClient
-from themis._generated.models import CollectionSchema, Graph
-from themis.schema import steps
+from themis._generated.models import CollectionSchema, Graph, Index
+from themis.schema import staged_change, steps
 from themis.schema.definitions import NamespaceDefinition
 from themis.schema.errors import Location
 from themis.schema.steps import Step
 
-__all__ = ["Defect", "Defects", "find_defects"]
+__all__ = ["Defect", "Defects", "find_defects", "has_effect"]
 
 _EXAMPLES_MAX: Final = 3
 
@@ -32,8 +32,10 @@ class Defects(NamedTuple):
 
 
 def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: NamespaceDefinition) -> Defects:
-    """Examine the existing ones among the wanted collections and graphs."""
+    """Examine the schema changes, and the existing ones among the wanted collections and graphs."""
     defects = Defects([], [])
+    for change in staged_change.unfinished(client):
+        defects.found.append(Defect(f"unfinished: the job {change.change_id} is {change.state}: {change.label}", ()))
     for name in [name for name in wanted.collections if name in current.collections]:
         declared, target = {index.name for index in wanted.collections[name].indexes}, ("collections", name, "indexes")
         for index in [index for index in client.list_indexes(name) if index.state != "ready"]:
@@ -43,13 +45,17 @@ def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: Nam
             reason = f": {index.error.detail}" if index.error else ""
             defects.found.append(Defect(f"failed: the index {index.name} of {name}{reason}", target))
             if index.name not in declared:
-                has_effect = not index.unique or index.progress == 1  # unlike a unique index that was never built
-                defects.drops.append(steps.drop_index(name, index.name, is_drop=has_effect))
+                defects.drops.append(steps.drop_index(name, index.name, is_drop=has_effect(index)))
         if current.collections[name].schema is not None:
             defects.found.extend(_of(client.get_schema(name), f"the schema of {name}", ("collections", name, "schema")))
     for name in [name for name in wanted.graphs if name in current.graphs and current.graphs[name].integrity]:
         defects.found.extend(_of(client.get_graph(name), f"the integrity of graph {name}", ("graphs", name)))
     return defects
+
+
+def has_effect(failed: Index) -> bool:
+    """Whether a failed index is still in use, unlike a unique index that was never built."""
+    return not failed.unique or failed.progress == 1
 
 
 def _of(status: CollectionSchema | Graph, subject: str, target: Location) -> Iterator[Defect]:

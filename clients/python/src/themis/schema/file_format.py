@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import Any, Final, Literal, TypeVar, cast, get_args, get_origin
@@ -62,10 +63,12 @@ class SchemaFile:
     """A parsed schema file. Raises SchemaError with the line and column.
 
     Attributes:
+        checksum: That of its text.
         mentioned: The locations of its collections and graphs, including those that it marks with `drop`.
     """
 
     def __init__(self, name: str, text: str) -> None:
+        self.name, self.checksum = name, hashlib.sha256(text.encode()).hexdigest()
         self._document = YamlDocument(name, text)
         if not self._document.value:  # such as the output of a failed dump, which must not mean "drop everything"
             raise SchemaError(f"{name} is empty; an empty namespace is written as `collections: {{}}`")

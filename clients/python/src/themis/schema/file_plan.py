@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import PurePath
 from typing import TypeVar
 
 import msgspec
@@ -11,7 +12,7 @@ from msgspec.structs import replace
 from themis import BadRequest, NotFound, ThemisClient
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
 from themis.calls import call_operation
-from themis.schema.changes import run_steps
+from themis.schema.atomic import AtomicChange, await_earlier_runs, label_of
 from themis.schema.defects import find_defects
 from themis.schema.definitions import (
     CollectionDefinition,
@@ -23,9 +24,10 @@ from themis.schema.definitions import (
 from themis.schema.errors import Location, SchemaError, suggestion
 from themis.schema.file_format import SchemaFile
 from themis.schema.planner import plan_changes
+from themis.schema.stepwise import apply_stepwise
 from themis.schema.validation import Report, wait_for_validation
 
-__all__ = ["FilePlan"]
+__all__ = ["FilePlan", "apply_file"]
 
 _T = TypeVar("_T")
 
@@ -48,10 +50,11 @@ class FilePlan:
                     self._unmentioned("collections", current.collections) | wanted.collections,
                     self._unmentioned("graphs", current.graphs) | wanted.graphs,
                 )
+            self._current, self._wanted = current or NamespaceDefinition({}), wanted
             _check_foreign_keys(wanted)
-            _check_graphs(current or NamespaceDefinition({}), wanted)
+            _check_graphs(self._current, wanted)
             self._plan = plan_changes(current, wanted)
-            self.defects, drops = find_defects(client, current or NamespaceDefinition({}), self._declared)
+            self.defects, drops = find_defects(client, self._current, self._declared)
             self._plan.cleanup.extend(drops)
         self.steps = self._plan.steps
 
@@ -59,14 +62,36 @@ class FilePlan:
         return {name: entry for name, entry in entries.items() if (section, name) not in self._file.mentioned}
 
     def apply(self, report: Report, *, allow_drop: bool) -> None:
-        """Run the steps, and wait until all that the file declares is built and validated."""
+        """Make the change, and wait until all that the file declares is built and validated."""
         with self._file.locating_errors():
             drops = "".join(f"\n  {step.summary}" for step in self.steps if step.is_drop)
             if drops and not allow_drop:
                 raise SchemaError(f"the file was not applied, because these steps need --allow-drop:{drops}")
-            run_steps(self._client, self._plan.changes, report)
-            wait_for_validation(self._client, self._declared, report)
-            run_steps(self._client, self._plan.cleanup, report)
+            targets = [step.target for step in self.steps] + [one.target for one in self.defects if one.target]
+            if not targets:
+                return
+            change = AtomicChange(self._current, self._wanted, targets)
+            if not change.run(self._client, _label(self._file), map(str, self.steps), report):
+                apply_stepwise(self._client, self._current, self._declared, self._plan, report)
+                return
+            # Vector and full-text indexes are built after the publication, and a node may be unable to.
+            searched = {
+                name: CollectionDefinition(one.model, indexes=one.indexes)
+                for name, one in self._declared.collections.items()
+                if name in change.collections and any(index.type in ("vector", "fulltext") for index in one.indexes)
+            }
+            wait_for_validation(self._client, NamespaceDefinition(searched), report)
+
+
+def apply_file(client: ThemisClient, file: SchemaFile, report: Report, *, is_partial: bool, allow_drop: bool) -> None:
+    """Make the client's namespace match a file, after the changes of earlier runs have ended. Raises SchemaError."""
+    with file.locating_errors():
+        await_earlier_runs(client, _label(file), report)
+    FilePlan(client, file, is_partial=is_partial).apply(report, allow_drop=allow_drop)
+
+
+def _label(file: SchemaFile) -> str:
+    return label_of(PurePath(file.name).name, file.checksum)
 
 
 def _checked(client: ThemisClient, name: str, collection: CollectionDefinition) -> CollectionDefinition:
