@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from hashlib import blake2b
 
@@ -25,6 +25,7 @@ from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.sequence_defaults import TakeNumbers, no_sequences
 from themis_server.gateway.validation import UNVALIDATED, Validation
 from themis_server.metadata.catalog import Collection
+from themis_server.schema.backfill import Backfill
 from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
 from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.values import NAME_BYTES_MAX
@@ -65,6 +66,8 @@ class CommandBuilder:
         self.now_ms = clock.unix_ms
         self.take_numbers: TakeNumbers = no_sequences
         """Like the clock, a source of defaults. The node sets it, since sequences need the write path."""
+        self.pending_backfill: Callable[[Collection], Backfill | None] = lambda _: None
+        """Likewise; see `SchemaChanges.pending_backfill`."""
         self.limits = limits
 
     def command(

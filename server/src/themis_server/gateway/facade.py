@@ -102,6 +102,7 @@ class Gateway:
         self.storage_quotas = quotas = StorageQuotas(catalog_sync, shards.routing.topology, growth, clock)
         retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
+        commands.pending_backfill = lambda one: catalog_sync.catalog.schema_changes.pending_backfill(one)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)

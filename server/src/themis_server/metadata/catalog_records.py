@@ -10,6 +10,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.schema.backfill import Backfill
 from themis_server.storage.placement import slot_of
 
 GEO = "geo"
@@ -299,6 +300,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """See `Index`."""
     is_staged: bool = False
     """Whether a schema change has yet to publish it. Writers maintain it, and only that change builds it."""
+    backfill: Backfill | None = None
+    """Until that has ended, the claims of a unique index are those of the documents as they will be."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -316,7 +319,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
         if self.is_staged:
             return []
         routes = [IndexRoute(self.index, is_unique=False)] if self.copy_state == CopyState.READY else []
-        if self.uniqueness == Uniqueness.HOLDS and self.violation is None and slot_of(self.claims) is None:
+        is_exact = self.uniqueness == Uniqueness.HOLDS and self.violation is None and self.backfill is None
+        if is_exact and slot_of(self.claims) is None:
             routes.append(IndexRoute(self.index, is_unique=True))
         return routes
 

@@ -13,6 +13,7 @@ from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, Trans
 from themis_server.metadata.catalog_keys import collection_key, indexes_key
 from themis_server.metadata.catalog_records import BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.store import FREES_SPACE, Delete, Put
+from themis_server.schema.backfill import Backfill
 from themis_server.storage.placement import (
     prefix_placed,
     slot_of,
@@ -90,7 +91,12 @@ def is_same(first: IndexRecord, second: IndexRecord) -> bool:
 
 
 def _definition(index: IndexRecord) -> IndexRecord:
-    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0, is_staged=False)
+    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0, is_staged=False, backfill=None)
+
+
+def anticipating(index: IndexRecord, backfill: Backfill) -> IndexRecord:
+    """Return an unbuilt unique index that claims the values which documents have after a backfill."""
+    return msgspec.structs.replace(_unbuilt(index), backfill=backfill)
 
 
 def _unbuilt(index: IndexRecord, recovery: str = "") -> IndexRecord:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection as Container
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 import msgspec
@@ -21,6 +21,7 @@ from themis_server.metadata.foreign_keys import ForeignKey, collect_keys
 from themis_server.metadata.graphs import GRAPHS, Graph, GraphRecord
 from themis_server.metadata.registry import Entry, Registry
 from themis_server.metadata.schemas import Schema, SchemaRecord
+from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
 
 _PROOFS_MAX: Final = 10_000
@@ -59,6 +60,8 @@ class StagedCollection(msgspec.Struct, frozen=True, omit_defaults=True):
     dropped_indexes: tuple[int, ...] = ()
     search_indexes: tuple[IndexRecord, ...] = ()
     """The new ones. They are not staged, because a search would use their analyzers."""
+    backfill: Backfill | None = None
+    """Set while its existing documents may lack defaults of `schema`."""
 
 
 class StagedGraph(msgspec.Struct, frozen=True):
@@ -112,17 +115,20 @@ class StagedSchema(NamedTuple):
     """A schema that the documents of a collection must satisfy before it is published."""
 
     schema: Schema
-    may_backfill: bool
-    """Whether a document is judged as if it had the defaults."""
+    backfill: Backfill | None
+    """With one, a document that does not conform is judged as if it had the defaults."""
+    dropped_indexes: tuple[int, ...]
+    keys: Sequence[ForeignKey]
 
     @staticmethod
-    def of(collection: StagedCollection) -> StagedSchema | None:
-        """Return that of a collection, if it is validated."""
+    def of(collection: StagedCollection, keys: Iterable[ForeignKey] = ()) -> StagedSchema | None:
+        """Return that of a collection, if it is validated. `keys` are the foreign keys of its change."""
         if collection.schema is None or not collection.is_validated:
             return None
         schema = Schema(collection.schema, 0)
         schema.is_edge_schema = collection.model == "graph"
-        return StagedSchema(schema, not collection.staging_name and schema.has_defaults)
+        own = [key for key in keys if key.child == collection.id] if collection.backfill else []
+        return StagedSchema(schema, collection.backfill, collection.dropped_indexes, own)
 
 
 class _Definition(NamedTuple):
@@ -175,8 +181,12 @@ class SchemaChanges:
         unpublished = self._collections("building", "validating", "discarding")
         self.sealed = {one.id for one in unpublished if one.staging_name}
         self._staging = self.sealed | {one.id for one in self._collections("loading")}
-        live = [one for one in self._collections("validating", "finishing") if not one.staging_name]
-        self.schemas = {one.id: staged for one in live if (staged := StagedSchema.of(one)) is not None}
+        self.schemas = {}
+        for change in self.active.values():
+            if change.record.state in ("validating", "finishing"):
+                live = [one for one in change.record.collections if not one.staging_name]
+                keys = foreign_keys_of(change) if any([one.backfill for one in live]) else []
+                self.schemas |= {one.id: staged for one in live if (staged := StagedSchema.of(one, keys)) is not None}
         return namespace
 
     def _collections(self, *states: State) -> Iterator[StagedCollection]:
@@ -215,9 +225,16 @@ class SchemaChanges:
     def awaits_backfill(self, collection_id: int) -> bool:
         """Whether the documents of a collection may still lack the defaults of its published schema."""
         staged = self.schemas.get(collection_id)
-        if staged is None or not staged.may_backfill:
+        if staged is None or staged.backfill is None:
             return False
         return any([one.id == collection_id for one in self._collections("finishing")])
+
+    def pending_backfill(self, collection: Collection) -> Backfill | None:
+        """Return the backfill of a collection that has its new schema. A node sees that before the change's record."""
+        staged = self.schemas.get(collection.id)
+        if staged is None or collection.schema is None or collection.schema.encoded != staged.schema.encoded:
+            return None
+        return staged.backfill
 
     def forget_proofs(self) -> None:
         """Have the shards validate for themselves, because documents may have been lost."""

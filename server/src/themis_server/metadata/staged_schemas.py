@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import partial
 from typing import NamedTuple
 
@@ -10,7 +11,9 @@ import orjson
 from themis_server.metadata import schema_calls
 from themis_server.metadata.schema_changes import ConstraintKind, StagedSchema
 from themis_server.metadata.schemas import Schema
+from themis_server.schema.backfill import Backfill
 from themis_server.schema.defaults import TooLarge
+from themis_server.schema.generated import with_values
 from themis_server.worker.offload import OffloadLimitError
 
 
@@ -31,24 +34,37 @@ class Verdict(NamedTuple):
     """The document with its defaults, if it needs them."""
 
 
-async def judge(namespace: str, staged: StagedSchema, document: bytes, uuid: str, bytes_max: int) -> Verdict:
-    """Return the first violation of each constraint; raises not_ready."""
-    work = partial(_judge, document=document, uuid=uuid, bytes_max=bytes_max, may_backfill=staged.may_backfill)
+class Row(NamedTuple):
+    """A document, with its lowercase UUID and its name."""
+
+    document: bytes
+    uuid: str
+    name: str
+
+
+async def judge(namespace: str, staged: StagedSchema, row: Row, numbers: Mapping[str, int], bytes_max: int) -> Verdict:
+    """Return the first violation of each constraint, given the next number of each sequence; raises not_ready."""
+    work = partial(_judge, row=row, backfill=staged.backfill, numbers=numbers, bytes_max=bytes_max)
     try:
-        return await schema_calls.call(namespace, staged.schema, document, work)
+        return await schema_calls.call(namespace, staged.schema, row.document, work)
     except OffloadLimitError as error:
         return Verdict([Finding("schema", "", "", f"validating it takes more than {error}")])
 
 
-def _judge(schema: Schema, document: bytes, uuid: str, bytes_max: int, *, may_backfill: bool) -> Verdict:
+def _judge(schema: Schema, row: Row, backfill: Backfill | None, numbers: Mapping[str, int], bytes_max: int) -> Verdict:
+    (document, uuid, name), backfilled = row, None
     if schema.conforms(document, uuid):
         return Verdict([])
-    backfilled = None
-    if may_backfill:
+    if backfill is not None:
+        if schema.sequences and (lacking := schema.lacking_numbers(document, uuid, name)):
+            document = with_values(document, {one: numbers[schema.sequences[one]] for one in lacking})
         try:
-            document = backfilled = schema.prepare_document(document, uuid, 0, bytes_max, is_update=True).document
+            prepared = schema.prepare_document(document, uuid, backfill.now_ms, bytes_max, name=name, is_update=True)
         except TooLarge:
             return Verdict([Finding("schema", "", "", f"with its defaults it has more than {bytes_max} bytes")])
+        document = backfilled = prepared.document
+        if not prepared.violations:
+            return Verdict([], backfilled)
     shape, checks, key = schema.violations_by_kind(orjson.loads(document), uuid)
     findings = [Finding("schema", "", one.pointer, one.message) for one in shape[:1]]
     findings += [Finding("check", one.rule, one.pointer, one.message) for one in checks]

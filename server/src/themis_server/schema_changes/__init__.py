@@ -13,6 +13,7 @@ Every step can be repeated, on any node. Must not know: HTTP. The reasons are in
     builds       builds the staged indexes
     validation   finds the documents that violate staged constraints
     publication  the transaction that publishes a change
+    backfill     then gives documents the defaults that they need
     steps        takes a change to its next state
     resumer      the job that takes the steps
     concurrency  works on many collections at once

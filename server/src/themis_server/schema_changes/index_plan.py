@@ -8,6 +8,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
 from themis_server.metadata.foreign_key_changes import new_supporting_index, supporting_index
+from themis_server.schema.backfill import Backfill
 
 
 class IndexPlan:
@@ -50,6 +51,14 @@ class IndexPlan:
                 self.wanted.append(one)
                 return one.number
         return self._add(new)
+
+    def anticipate(self, backfill: Backfill) -> None:
+        """Stage the unique indexes on the attributes of a backfill anew, so that they reserve its values."""
+        for index in [
+            one for one in self.wanted if one.uniqueness and not one.failure and backfill.adds_any(one.index.attributes)
+        ]:
+            self.wanted.remove(index)
+            self._add(indexes.anticipating(index, backfill))
 
     def _add(self, index: IndexRecord) -> int:
         self.wanted.append(replace(index, number=self._next_number, is_staged=True))

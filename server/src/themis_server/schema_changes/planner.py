@@ -18,6 +18,7 @@ from themis_server.metadata.foreign_key_changes import referring_to, refuse_if_n
 from themis_server.metadata.graphs import GraphRecord
 from themis_server.metadata.schema_changes import SchemaChangeRecord, StagedCollection, StagedGraph, conflict
 from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord, require_supported
+from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
 from themis_server.storage.references import EDGE_ENDPOINTS
@@ -203,13 +204,25 @@ class Planner:
             schema = old
         is_validated = draft.wanted.schema is not None and schema.schema is not None
         is_needed = is_validated or (schema is not old and (old is not None or schema.schema is not None))
+        backfill = self._backfill(schema, old) if is_validated and draft.live and not omissions.is_lenient else None
+        if backfill is not None:
+            draft.indexes.anticipate(backfill)
         return replace(
             staged,
+            backfill=backfill,
             schema=schema if is_needed else None,
             is_validated=is_validated,
             dropped_indexes=draft.indexes.dropped,
             search_indexes=draft.indexes.search_indexes,
         )
+
+    def _backfill(self, schema: SchemaRecord, old: SchemaRecord | None) -> Backfill | None:
+        """A schema that is set again unchanged may be violated, so then any required attribute may be missing."""
+        if not schema.generated and b'"default"' not in msgspec.json.encode(schema.schema):
+            return None
+        present = [] if old is None or old is schema else [*required_attributes(old.schema), *old.primary_key]
+        added = [name for name in (*required_attributes(schema.schema), *schema.primary_key) if name not in present]
+        return Backfill.of(schema.schema or {}, schema.generated, added, self._now_ms)
 
     def _kept_key(self, draft: _Draft, key: ForeignKeyRecord) -> list[ForeignKeyRecord]:
         if key.references not in self._dropped:  # which `_require_unneeded` refuses

@@ -77,12 +77,12 @@ def without(record: SchemaChangeRecord, violations: Sequence[ConstraintViolation
     )
 
 
-def proven(record: SchemaChangeRecord, *, is_backfilled: bool) -> tuple[tuple[int, str], ...]:
+def proven(record: SchemaChangeRecord) -> tuple[tuple[int, str], ...]:
     """Return `SchemaChangeRecord.proven`."""
     schemas = [(one.id, staged) for one in record.collections if (staged := StagedSchema.of(one)) is not None]
     graphs = [(name, one.name) for one in record.graphs if one.is_validated for name in one.record.edge_collections]
     return (
-        *[(number, "") for number, staged in schemas if is_backfilled or not staged.may_backfill],
+        *[(number, "") for number, staged in schemas if staged.backfill is None],
         *[(record.ids[name], graph) for name, graph in graphs],
     )
 
@@ -132,7 +132,7 @@ class Publication:
             held=tuple(record.ids),
             fenced=tuple(sorted(fenced)),
             obsolete=tuple(self._obsolete),
-            proven=proven(record, is_backfilled=False),
+            proven=proven(record),
         )
 
     def _define(self, staged: StagedCollection, collection: Collection) -> None:

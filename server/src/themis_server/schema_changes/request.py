@@ -73,7 +73,7 @@ class Omissions:
     """The refused definitions of a lenient change."""
 
     def __init__(self, *, is_lenient: bool) -> None:
-        self._is_lenient = is_lenient
+        self.is_lenient = is_lenient
         self.found: list[ConstraintViolation] = []
 
     @contextmanager
@@ -83,7 +83,7 @@ class Omissions:
             try:
                 yield
             except ThemisServerError as error:
-                if not self._is_lenient or error.code not in _REFUSALS:
+                if not self.is_lenient or error.code not in _REFUSALS:
                     raise
                 self.found.append(ConstraintViolation(collection, kind, name, error.detail))
 

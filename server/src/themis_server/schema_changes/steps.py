@@ -14,11 +14,13 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.index_progress import SearchStatus
 from themis_server.jobs.execution import POLL_S, Execution
+from themis_server.metadata import indexes
 from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange
 from themis_server.schema_changes import publication
+from themis_server.schema_changes.backfill import Backfiller
 from themis_server.schema_changes.builds import IndexBuilds
 from themis_server.schema_changes.concurrency import map_concurrently
-from themis_server.schema_changes.records import ChangeRecords
+from themis_server.schema_changes.records import ChangeRecords, put_indexes
 from themis_server.schema_changes.request import describe
 from themis_server.schema_changes.validation import Validation
 from themis_server.shard.read_guard import STRONG
@@ -126,17 +128,34 @@ class ChangeSteps:
         for one in record.collections:
             if one.options is not None and one.options.change_images:
                 await self._gateway.change_logs.activate(one.id)
-        if record.proven != (proven := publication.proven(record, is_backfilled=True)):
-            await self._records.commit(change, replace(record, proven=proven, obsolete=()))
+        if any([one.backfill for one in record.collections]):
+            refused = await Backfiller(self._gateway, change, _Checkpoints(execution).pause).run()
+            await self._end_backfill(change, refused)
             return
         while self._is_current(change) and not await self._is_settled(change):
             await execution.sleep(_SHARD_POLL_S)
         await self._records.end(change, "done")
 
+    async def _end_backfill(self, change: SchemaChange, refused: Sequence[ConstraintViolation]) -> None:
+        """Where documents were refused, the shards validate for themselves, and the claims stay anticipated."""
+        collections, compares, operations = [], dict[str, int](), []
+        for one in change.record.collections:
+            is_valid = one.is_validated and one.name not in {violation.collection for violation in refused}
+            stored = indexes.record_of(self._catalog, one.id)
+            if is_valid and one.backfill and any([index.backfill for index in stored.indexes]):
+                exact = tuple([replace(index, backfill=None) for index in stored.indexes])
+                compares |= self._records.unchanged_indexes(one.id)
+                operations.append(put_indexes(one.id, replace(stored, indexes=exact)))
+            collections.append(replace(one, backfill=None, is_validated=is_valid))
+        violations = (*change.record.violations, *refused)
+        record = replace(change.record, collections=tuple(collections), violations=violations, obsolete=())
+        await self._records.commit(change, replace(record, proven=publication.proven(record)), compares, operations)
+
     async def _is_settled(self, change: SchemaChange) -> bool:
         """Whether every shard describes the new constraints as valid, and every node has the search indexes."""
         catalog, shards, record = self._catalog, self._service.shards, change.record
         schemas = {one.id: catalog.schemas[one.id] for one in record.collections if one.schema is not None}
+        proves = catalog.schema_changes.proves
         proven = {number for number, graph in record.proven if not graph}
         keys = [
             key
@@ -150,9 +169,15 @@ class ChangeSteps:
                 if (schema := schemas.get(number)) is None:
                     continue
                 is_reported = report is not None and report.revision == schema.revision
+                if report is not None and report.violations and proves(number, "", schema.revision):
+                    is_reported = False  # it dates from before the backfill
                 if enforced < schema.revision or (number in proven and not is_reported):
                     return False
             reported = {(one.collection, one.revision) for one in counted.references}
+            stale = {(one.collection, one.revision) for one in counted.references if one.violated}
+            reported -= stale & {
+                (key.child, key.revision) for key in keys if proves(key.child, key.graph, key.revision)
+            }
             if any([(key.child, key.revision) not in reported for key in keys]):
                 return False
         searched = [one for one in record.collections if one.search_indexes]

@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
+import orjson
+
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.commands import PRESENT
+from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
+from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Retry, RowChange, Transaction
 from themis_server.metadata.catalog import Collection
+from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference
+from themis_server.metadata.schema_changes import StagedSchema
 from themis_server.metadata.schemas import PRIMARY_KEY
-from themis_server.metadata.staged_schemas import Finding, judge
+from themis_server.metadata.staged_schemas import Finding, Row, judge
+from themis_server.statemachine.command import Write, WriteOp
+from themis_server.storage import values
 
 
 class StagedSchemaConstraint:
@@ -29,19 +40,70 @@ class StagedSchemaConstraint:
         """Reject the changes whose results violate it."""
         if not (schemas := self._catalog.schema_changes.schemas):
             return
-        bytes_max, has_rejected = transaction.commands.limits.document_bytes_max, False
-        for change in list(transaction.changes.values()):
-            if change.after is not None and (staged := schemas.get(change.collection.id)) is not None:
-                uuid = uuid_from_bytes(change.uuid)
-                verdict = await judge(change.collection.namespace, staged, change.after, uuid, bytes_max)
-                if verdict.findings:
-                    transaction.reject(change.origin, _violation(change, verdict.findings))
-                    transaction.reject_dependents(change.origin)
-                    has_rejected = True
+        has_rejected = False
+        for entity_key, change in list(transaction.changes.items()):
+            if change.after is None:
+                error = None if change.before is None else _needed_parent(schemas.values(), entity_key, change)
+            else:
+                staged = schemas.get(change.collection.id)
+                error = None if staged is None else await self._check(transaction, staged, change, change.after)
+            if error is not None:
+                transaction.reject(change.origin, error)
+                transaction.reject_dependents(change.origin)
+                has_rejected = True
         if has_rejected:  # no shard sees a refused write, so none can tell this node that the change was canceled
             await self._catalog_sync.confirm_if_available()
             if self._catalog.schema_changes.schemas is not schemas:
                 raise Retry
+
+    async def _check(
+        self, transaction: Transaction, staged: StagedSchema, change: RowChange, document: bytes
+    ) -> ThemisServerError | None:
+        namespace, row = change.collection.namespace, Row(document, uuid_from_bytes(change.uuid), change.name)
+        numbers = (
+            {} if staged.backfill is None else await next_numbers(self._catalog, namespace, staged, transaction.read)
+        )
+        findings, filled = await judge(namespace, staged, row, numbers, transaction.commands.limits.document_bytes_max)
+        if findings or filled is None:
+            return _violation(change, findings) if findings else None
+        if findings := BackfillRules(change.collection, staged).findings(document, filled):
+            return _violation(change, findings)
+        for key in staged.keys:
+            if error := await _check_default_parent(transaction, key, change, document, filled):
+                return error
+        return None
+
+
+async def _check_default_parent(
+    transaction: Transaction, key: ForeignKey, change: RowChange, document: bytes, filled: bytes
+) -> ThemisServerError | None:
+    """Check the reference that a document will get by its backfill, and lock that parent."""
+    child, parsed = violations.id_of(key.child_name, change.name, change.uuid), orjson.loads(filled)
+    if key.values(parsed) == key.values(orjson.loads(document)):
+        return None
+    try:
+        reference = key.reference(parsed)
+    except InvalidReference as error:
+        return violations.violation(key, f"{child} cannot get its defaults: {error}", child)
+    if reference is None:
+        return None
+    (stored,) = await transaction.read([parent := reference.parent])
+    if stored is None or not key.matches(reference, values.name_of(stored), values.document_of(stored)):
+        return violations.orphan(key, child, reference.id, "is its default, and does not exist")
+    transaction.stage(Write(WriteOp.CHECK, int.from_bytes(parent[:4]), parent[4:], b"", PRESENT))
+    return None
+
+
+def _needed_parent(schemas: Iterable[StagedSchema], entity_key: bytes, change: RowChange) -> ThemisServerError | None:
+    for staged in schemas:
+        if (key := key_needing(staged, entity_key)) is not None:
+            parent = violations.id_of(change.collection.name, change.name, change.uuid)
+            detail = (
+                f"{parent} cannot be deleted while a schema change gives the documents of {key.child_name} defaults "
+                "that may refer to it; wait for that job"
+            )
+            return ThemisServerError(ErrorCode.FOREIGN_KEY_VIOLATION, detail, constraint=key.name, parent=parent)
+    return None
 
 
 def _violation(change: RowChange, findings: list[Finding]) -> ThemisServerError:

@@ -16,6 +16,7 @@ from typing import Final, NamedTuple, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.backfilled import complete_patch
 from themis_server.gateway.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.edge_endpoints import with_normalized_ends
@@ -30,7 +31,7 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.gateway.transactions.write_sizes import chunks_within, command_bytes
-from themis_server.gateway.validation import document_after, validate_patch, validate_put
+from themis_server.gateway.validation import document_after, validate_put
 from themis_server.gateway.write import bound_to
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
@@ -345,7 +346,7 @@ class Transaction:
             stored = None if buffered.op == WriteOp.DELETE else values.pack(version, buffered.document)
         if stored is None:
             return Outcome(Status.NOT_FOUND, 0)
-        write, _ = await validate_patch(collection, write, stored, self._limits.document_bytes_max)
+        write = await complete_patch(self.commands, collection, write, stored)
         merged = document_after(values.document_of(stored), write)
         if len(merged) > self._limits.document_bytes_max:
             return Outcome(Status.DOCUMENT_TOO_LARGE, version)

@@ -20,6 +20,7 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import Holder
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
+from themis_server.schema.backfill import Backfill
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import UUID_CHARACTERS
@@ -57,12 +58,17 @@ class BatchReport(NamedTuple):
     gaps: list[Gap]
 
 
-def extract_claims(index: Index, namespace: str, pages: Sequence[bytes], _: Workspace) -> Extracted:
+def extract_claims(
+    index: Index, namespace: str, pages: Sequence[bytes], _: Workspace, *, backfill: Backfill | None = None
+) -> Extracted:
     """Return the claims of the documents in some encoded pages."""
     field_values = EntryExtractor(index, namespace).field_values
     claims, sources, claimed, gaps = list[Entity](), list[bytes](), list[tuple[Any, ...]](), list[Gap]()
     for uuid, name, document in values.unpack_all(_sorted_rows(pages)):
-        if (found := field_values(orjson.loads(document))) is None:
+        parsed = orjson.loads(document)
+        if backfill is not None and (parsed := backfill.indexed(parsed, index.fields)) is None:
+            continue
+        if (found := field_values(parsed)) is None:
             gaps.append((uuid, uuid))
             continue
         claimed += found

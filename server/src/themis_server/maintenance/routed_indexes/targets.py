@@ -135,7 +135,7 @@ class ClaimTarget:
 
     def extraction(self, pages: Sequence[bytes]) -> Callable[[Workspace], Extracted]:
         """Return the task that derives claims."""
-        return partial(extract_claims, self.index.index, self.collection.namespace, pages)
+        return partial(extract_claims, self.index.index, self.collection.namespace, pages, backfill=self.index.backfill)
 
     async def complete_load(self, transaction: Transaction) -> None:
         """New claims need no version vector, because a lookup reads their holders."""

@@ -59,6 +59,8 @@ class IndexClaims:
 
     def values_of(self, document: dict[str, Any] | None) -> dict[bytes, Value] | None:
         """Return a document's values by the entity keys of their claims; None if it has more than `VALUES_MAX`."""
+        if document is not None and self.index.backfill is not None:
+            document = self.index.backfill.indexed(document, self.index.fields)
         if document is None:
             return {}
         found = self._extractor.field_values(document)

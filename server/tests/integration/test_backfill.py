@@ -1,0 +1,157 @@
+"""A schema change gives existing documents the defaults of new required attributes."""
+
+from __future__ import annotations
+
+import itertools
+import threading
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import pytest
+
+from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
+from server.tests.process import Fleet, Node, wait_for
+from server.tests.schema_changes import change, contents, ended, start
+from themis import ThemisClient, ThemisError
+
+_numbers = itertools.count()
+BY_CODE = {"name": "code", "fields": ["code"], "unique": True}
+TO_TEAMS = {"name": "team", "fields": ["team"], "references": "teams"}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with Fleet(tmp_path_factory.mktemp("backfill")) as fleet:
+        yield fleet.start()
+        fleet.check_logs()
+
+
+@pytest.fixture
+def db(node: Node) -> Iterator[ThemisClient]:
+    with ThemisClient([node.endpoint], namespace=f"shop{next(_numbers)}") as client:
+        yield client
+
+
+def requiring(name: str, default: object, *indexes: Any, **constraints: Any) -> dict[str, Any]:
+    schema = {"required": [name], "properties": {name: {"default": default}}}
+    return {"name": "users", "schema": {"schema": schema, **constraints}, "indexes": indexes}
+
+
+def numbered(**shape: Any) -> dict[str, Any]:
+    schema = {"schema": {"required": ["code"], "properties": {"code": shape}}, "generated": {"code": "sequence:s"}}
+    return {"name": "users", "schema": schema, "indexes": [BY_CODE]}
+
+
+@pytest.mark.parametrize(
+    ("placement", "count"),
+    [
+        ("hashed", 300),
+        pytest.param("colocated", 300, marks=pytest.mark.full),
+        pytest.param("hashed", 6000, marks=pytest.mark.full),
+    ],
+)
+def test_no_concurrent_write_is_refused_or_lost(db: ThemisClient, placement: str, count: int) -> None:
+    db.create_namespace(db.namespace, placement=placement)
+    fill_accounts(db, count)
+    stop, written = threading.Event(), Counter[str]()
+
+    with ThreadPoolExecutor() as pool:
+        writer = pool.submit(keep_writing, db, count, written, stop)
+        try:
+            wait_for(lambda: writer.done() or written.copy().total() > 6, "every kind of write", timeout_s=120)
+            outcome = change(db, ACCOUNTS)
+        finally:
+            stop.set()
+        writer.result()
+
+    assert (outcome.state, outcome.violations) == ("done", [])
+    assert_backfilled(db, written)
+
+
+NESTED = {"properties": {"a": {"required": ["b"], "properties": {"b": {"default": 1}}}}}
+
+
+@pytest.mark.parametrize(
+    ("wanted", "kind", "message"),
+    [
+        (requiring("code", 7, {**BY_CODE, "sparse": True}), "index", "code = 7"),
+        (requiring("on", True, {**BY_CODE, "fields": ["mail"], "where": "on == true"}), "index", "mail"),
+        (requiring("team", "absent", foreign_keys=[TO_TEAMS]), "foreign_key", "refers to no document"),
+        (requiring("age", 0, checks={"adult": "NEW.age > 17"}), "check", "NEW.age > 17"),
+        (numbered(), "index", "the sequence s has yet to reach"),
+        (numbered(minimum=5), "schema", "/code"),
+        (
+            {
+                "name": "users",
+                "schema": {"schema": NESTED},
+                "indexes": [{**BY_CODE, "fields": ["a.b"], "sparse": True}],
+            },
+            "index",
+            "give the document that value first",
+        ),
+    ],
+)
+def test_defaults_that_would_violate_a_constraint_change_nothing(db: ThemisClient, wanted, kind, message) -> None:
+    db.create_collection("teams", "document")
+    db.collection("users").put_many({"ann": {"mail": "x", "a": {}}, "bob": {"mail": "x", "code": 7}})
+    before = contents(db)
+
+    outcome = change(db, wanted)
+
+    assert (outcome.state, outcome.violations[0].kind) == ("failed", kind)
+    assert message in outcome.violations[0].detail
+    assert contents(db) == before
+
+
+def test_defaults_count_against_the_quota_before_they_are_published(db: ThemisClient) -> None:
+    db.collection("users").put_many({str(n): {} for n in range(100)})
+    db.set_quota(db.namespace, stored_bytes=500_000)
+
+    outcome = change(db, requiring("notes", "x" * 10_000))
+
+    assert (outcome.state, db.collection("users").get("0")) == ("failed", {})
+    assert "stored_bytes" in str(outcome.error)
+
+
+def test_a_live_unique_index_is_not_violated_by_a_default(db: ThemisClient) -> None:
+    db.collection("users").put_many({"ann": {}, "bob": {"code": 7}})
+    db.create_index("users", ["code"], name="code", unique=True)
+
+    assert change(db, requiring("code", 7) | {"indexes": None}).violations[0].keys in (["ann", "bob"], ["bob", "ann"])
+    assert change(db, requiring("code", 8) | {"indexes": None}).state == "done"
+
+    assert list(db.query("FOR u IN users FILTER u.code == 8 RETURN u._key")) == ["ann"]
+    with pytest.raises(ThemisError, match="users/ann already has"):
+        db.collection("users").put("eve", {})
+
+
+def test_a_schema_that_was_set_without_a_backfill_gets_one(db: ThemisClient) -> None:
+    db.collection("teams").put("all", {})
+    db.collection("users").put_many({"ann": {"price": 1}, "bob": {"team": None}})
+    wanted = requiring("team", "all", foreign_keys=[TO_TEAMS])
+    db.set_schema("users", **wanted["schema"])
+    wait_for(lambda: db.get_schema("users").state == "violated", "the validation")
+
+    assert change(db, wanted).state == "done"
+
+    assert db.get_schema("users").state == "valid"
+    assert [db.collection("users").get(key) for key in ("ann", "bob")] == [{"price": 1, "team": "all"}, {"team": None}]
+
+
+@pytest.mark.full
+def test_the_values_of_a_backfill_are_reserved_and_a_cancel_writes_nothing(db: ThemisClient) -> None:
+    fill_accounts(db, 4000)
+    before, begun = contents(db), start(db, ACCOUNTS)
+    wait_for(lambda: db.get_schema_change(begun.change_id).state == "validating", "the validation", timeout_s=240)
+    db.pause_job(begun.change_id)
+
+    with pytest.raises(ThemisError, match="may refer to it"):
+        db.collection("teams").delete("all")
+    with pytest.raises(ThemisError, match="accounts/0 already has"):
+        db.collection("accounts").put("twin", {"team": "all", "mail": "0", "writes": 0})
+    db.cancel_job(begun.change_id)
+
+    assert (ended(db, begun).state, contents(db)) == ("canceled", before)
+    db.collection("teams").delete("all")
