@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any
 
 import msgspec
 
 from server.tests.process import wait_for
-from themis import ThemisClient
+from themis import NotFound, ThemisClient
 from themis._generated.models import SchemaChange, SchemaChangeRequest
 
 ENDS = ("done", "failed", "canceled")
@@ -77,7 +78,9 @@ def contents(db: ThemisClient) -> dict[str, Any]:
     for one in db.list_collections():
         documents = list(db.query("FOR d IN @@c SORT d._key RETURN d", {"@c": one.name}))
         indexes = [(index.name, index.fields, index.unique, index.state) for index in db.list_indexes(one.name)]
-        schema = db.get_schema(one.name)
+        schema = None
+        with suppress(NotFound):
+            schema = db.get_schema(one.name)
         definition = schema and (schema.schema, schema.primary_key, schema.checks, schema.foreign_keys)
         found[one.name] = one, indexes, definition, documents
     return found

@@ -26,12 +26,13 @@ def test_every_document_gets_its_defaults_after_a_kill_during_the_backfill(clust
         try:
             begun = start(db, ACCOUNTS)
             until(lambda: db.get_schema_change(begun.change_id).state == "finishing", "the publication", 400)
-            cluster.kill(cluster.node(db.get_job(begun.change_id).node_id))
+            cluster.kill(runner := cluster.node(db.get_job(begun.change_id).node_id))
             outcome = ended(db, begun)
         finally:
             stop.set()
         writer.result()
 
         assert (outcome.state, outcome.violations) == ("done", [])
-        cluster.start_again()
+        cluster.start(runner)
+        cluster.whole()
         assert_backfilled(db, written)
