@@ -2730,8 +2730,8 @@ export interface CollectionChange {
   readonly options?: CollectionOptionsChange;
 
   /**
-   * Its schema, which all documents must satisfy. Defaults are filled in where
-   * they do not.
+   * Its schema, which all documents must satisfy. Unless the change is lenient,
+   * those that do not get its defaults after the publication.
    */
   readonly schema?: CollectionSchemaChange;
 

@@ -332,7 +332,8 @@ _COVERED = {
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images",
     "IndexesRecord": "next_number indexes",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
-    "dimensions analyzer recovery violation is_global copies copy_state where inputs",
+    "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill",
+    "Backfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced "
@@ -369,6 +370,7 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
         "changed",
         "next_id",
         "slots",
+        "schema_changes",
         "skipped_serials",
     }
 

@@ -2360,7 +2360,9 @@ class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown
     """The options to set."""
 
     schema: CollectionSchemaChange | None = None
-    """Its schema, which all documents must satisfy. Defaults are filled in where they do not."""
+    """Its schema, which all documents must satisfy. Unless the change is lenient, those that do not get its defaults
+    after the publication.
+    """
 
     drop_schema: bool | None = None
     """Whether to drop its schema. Default: false."""
