@@ -249,7 +249,7 @@ def _compare(first: Operand | _Condition, operator: str, second: Operand | _Cond
     _require(operator[0] not in "<>" or left.kind in _ORDERED)
     test, nullable = f"{left.aql} {operator} {right.aql}", dict.fromkeys([*left.nullable, *right.nullable])
     if left.kind == "timestamptz" and operator[0] in "<>":  # Z would put a whole millisecond after its finer times
-        test = f'RTRIM({left.aql}, "Z") {operator} RTRIM({right.aql}, "Z")'
+        test = f'TRIM({left.aql}, "Z") {operator} TRIM({right.aql}, "Z")'
     return _Condition(
         " && ".join([*(f"{name} != null" for name in nullable), test]),
         " || ".join([*(f"{name} == null" for name in nullable), test]),
