@@ -1,17 +1,21 @@
-"""Fixtures for copies of databases: one node for all of them, and the command."""
+"""Fixtures for copies of databases: one node and one PostgreSQL for all of them, and the command."""
 
 from __future__ import annotations
 
 import json
 import re
+import tempfile
 from collections.abc import Callable, Iterator
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 from urllib.request import urlopen
 
+import psycopg
 import pytest
 
+from benchmarks.peers import postgres
+from benchmarks.peers.peer import PeerMissingError
 from themis import ThemisClient
 from themis.cli import main
 from themis.errors import api_error
@@ -24,6 +28,24 @@ Copy = Callable[..., str]
 def endpoint() -> Iterator[str]:
     with scratch_node.running("copies") as url:
         yield url
+
+
+@pytest.fixture(scope="package")
+def database_server() -> Iterator[postgres.Server]:
+    # Not in pytest's folder, which PostgreSQL's own user cannot enter.
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            with postgres.started(Path(folder)) as server:
+                yield server
+        except PeerMissingError as error:
+            pytest.skip(str(error))
+
+
+@pytest.fixture
+def url(database_server: postgres.Server, namespace: str) -> str:
+    with psycopg.connect(database_server.url(), autocommit=True) as connection:
+        connection.execute(f'CREATE DATABASE "{namespace}"')
+    return database_server.url(namespace)
 
 
 @pytest.fixture

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tempfile
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from pathlib import Path
@@ -11,8 +10,6 @@ from typing import Any
 import psycopg
 import pytest
 
-from benchmarks.peers import postgres
-from benchmarks.peers.peer import PeerMissingError
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from clients.python.tests.databases.postgres_values import AS_TEXT, CONVERTED, USER_TYPES
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
@@ -50,24 +47,6 @@ CREATE SEQUENCE huge START 9007199254740992;
 CREATE VIEW chiefs AS SELECT * FROM staff;
 CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
 CREATE TRIGGER touched BEFORE UPDATE ON staff FOR EACH ROW EXECUTE FUNCTION touch()"""
-
-
-@pytest.fixture(scope="module")
-def database_server() -> Iterator[postgres.Server]:
-    # Not in pytest's folder, which PostgreSQL's own user cannot enter.
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            with postgres.started(Path(folder)) as server:
-                yield server
-        except PeerMissingError as error:
-            pytest.skip(str(error))
-
-
-@pytest.fixture
-def url(database_server: postgres.Server, namespace: str) -> str:
-    with psycopg.connect(database_server.url(), autocommit=True) as connection:
-        connection.execute(f'CREATE DATABASE "{namespace}"')
-    return database_server.url(namespace)
 
 
 @pytest.fixture
