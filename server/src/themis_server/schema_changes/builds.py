@@ -26,7 +26,7 @@ from themis_server.shard.read_guard import STRONG
 
 
 class IndexBuilds:
-    """The builds of one change. Event loop only; the methods raise `ThemisServerError`, and can be repeated."""
+    """The builds of one change, whose sealed collections are fenced. Event loop only; the methods raise `ThemisServerError`, and can be repeated."""
 
     def __init__(self, gateway: Gateway, records: ChangeRecords, change: SchemaChange, pace: Pace) -> None:
         self._gateway = gateway
@@ -60,7 +60,8 @@ class IndexBuilds:
         if not unbuilt:
             return False
         ids = sorted({number for number, _ in unbuilt})
-        await self._gateway.transaction_service.fence_all(ids, self._catalog.changed_at)
+        writable = [number for number in ids if number not in self._catalog.schema_changes.sealed]
+        await self._gateway.transaction_service.fence_all(writable, self._catalog.changed_at)
         advanced = dict(zip(_numbers(unbuilt), await map_concurrently(self._finish_stage, unbuilt), strict=True))
         compares, operations = dict[str, int](), list[Put | Delete]()
         for number in ids:

@@ -77,6 +77,8 @@ class ChangeSteps:
             await execution.await_other_jobs(POLL_S)
 
     async def _build(self, change: SchemaChange, execution: Execution) -> None:
+        # From here on no write reaches a staging collection, so the later stages need no fence for it.
+        await self._service.fence_all([one.id for one in change.record.collections if one.is_loaded], change.revision)
         builds = IndexBuilds(self._gateway, self._records, change, partial(_Checkpoints(execution).pause, None, None))
         while (change.record.is_lenient or not builds.violations()) and await builds.advance():
             await execution.checkpoint()
@@ -96,7 +98,8 @@ class ChangeSteps:
 
     async def _validate(self, change: SchemaChange, execution: Execution) -> None:
         record = change.record
-        await self._service.fence_all(sorted(record.ids.values()), change.revision)
+        writable = set(record.ids.values()) - {one.id for one in record.collections if one.staging_name}
+        await self._service.fence_all(sorted(writable), change.revision)
         violations = await Validation(self._gateway, change, _Checkpoints(execution).pause).run()
         if fatal := [one for one in violations if not record.is_lenient or one.kind == "primary_key"]:
             await self._fail(change, fatal)

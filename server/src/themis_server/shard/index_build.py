@@ -5,11 +5,14 @@ The definitions and the build cursors are in the shard's replicated state, so a 
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable
+import asyncio
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from typing import Final, NamedTuple
 
 from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary.lookup import is_complete
 from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.indexes import record_of
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.step_sizes import StepSizes
@@ -19,6 +22,16 @@ from themis_server.statemachine.move_commands import Phase
 from themis_server.statemachine.rules import COMPUTED_INDEXES, INDEXES
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
+
+_BATCH_DOCUMENTS: Final = 128
+"""The steps of small collections share a log entry up to this many. A definition counts as one."""
+
+
+class _Due(NamedTuple):
+    replica: Replica
+    collection: Collection
+    revision: int
+    """That of its indexes in the catalog."""
 
 
 class IndexBuilder:
@@ -52,20 +65,45 @@ class IndexBuilder:
         pairs = {(replica.group, one.id) for replica, one in due}
         self._unfinished = {pair: numbers for pair, numbers in self._unfinished.items() if pair in pairs}
         is_idle = True
-        revisions = [indexes[one.id].revision if one.id in indexes else 0 for _, one in due]
-        for (replica, collection), revision in zip(due, revisions, strict=True):
-            try:
-                has_worked = await self._step(replica, collection, revision)
-            except ThemisServerError:
-                is_idle = False
-                continue
-            if has_worked:
-                is_idle = False
-                yield replica.group
-            elif (replica.group, collection.id) not in self._unfinished:  # else it is paused
-                self._worklist.finish(replica, collection)
+        work = [_Due(replica, one, indexes[one.id].revision if one.id in indexes else 0) for replica, one in due]
+        for batch in self._batches(work):
+            attempts = list(map(self._attempt, batch))
+            outcomes = [await attempts[0]] if len(batch) == 1 else await asyncio.gather(*attempts)
+            is_idle &= all([outcome is False for outcome in outcomes])
+            if any(outcomes):
+                yield batch[0].replica.group
         if is_idle:
             self._sizes.forget()
+
+    def _batches(self, work: Sequence[_Due]) -> Iterator[list[_Due]]:
+        """Group the steps of each shard."""
+        batch, documents = list[_Due](), 0
+        for one in work:
+            added = 1 if self._lacks_definitions(*one) else 1 + one.replica.stats(one.collection.id).entities
+            if batch and (one.replica is not batch[0].replica or documents + added > _BATCH_DOCUMENTS):
+                yield batch
+                batch, documents = [], 0
+            batch.append(one)
+            documents += added
+        if batch:
+            yield batch
+
+    async def _attempt(self, due: _Due) -> bool | None:
+        """Return whether there was anything to do; None if that has failed."""
+        try:
+            has_worked = await self._step(*due)
+        except ThemisServerError:
+            return None
+        if not has_worked and (due.replica.group, due.collection.id) not in self._unfinished:  # else it is paused
+            self._worklist.finish(due.replica, due.collection)
+        return has_worked
+
+    def _lacks_definitions(self, replica: Replica, collection: Collection, revision: int) -> bool:
+        if (layout := replica.indexes(collection.id)).revision >= revision:
+            return False
+        # The stages of a schema change leave the entries as they are, and its end sets the definitions again.
+        is_staged = any([index.is_staged for index in record_of(self._catalog, collection.id).indexes])
+        return not is_staged or tuple([built.index for built in layout.built]) != collection.indexes
 
     def _arriving(self, replica: Replica) -> list[Collection]:
         """Return the collections whose indexes only a move's cutover awaits.
@@ -87,7 +125,7 @@ class IndexBuilder:
         for index in collection.global_indexes:
             if await self._step(replica, collection.copies_of(index), revision):
                 return True
-        if replica.indexes(collection.id).revision < revision:
+        if self._lacks_definitions(replica, collection, revision):
             command = SetIndexes(collection.id, revision, collection.namespace, collection.indexes)
             await replica.propose(encode_command(command))
             return True

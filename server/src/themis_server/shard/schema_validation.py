@@ -7,7 +7,7 @@ are held in memory only, so a new leader scans again.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Final
@@ -35,6 +35,7 @@ _ENTITIES: Final = 200
 """Documents validated per step: about 2 ms."""
 _BYTES: Final = 256 << 10
 """A step ends early after this many bytes."""
+_ACTIVATIONS: Final = 128
 _RESCAN_S: Final = 5.0
 """A collection with violations is rescanned after this long, if it has been written to."""
 _STEP_WAIT_S: Final = 0.1
@@ -88,7 +89,7 @@ class SchemaScanner:
         wanted = self._worklist.due()
         active = {(replica.group, collection.id, replica.ownership.epoch) for replica, collection in wanted}
         self._scans = {scan_key: scan for scan_key, scan in self._scans.items() if scan_key in active}
-        has_more = False
+        activations: dict[Replica, list[SetSchema]] = {}
         due: dict[str, list[tuple[Replica, int, Schema]]] = {}
         for replica, collection in wanted:
             number, schema = collection.id, collection.schema
@@ -96,8 +97,7 @@ class SchemaScanner:
             self._carry_over(replica, number, schema)
             with suppress(ThemisServerError):
                 if replica.schema(number) < schema.revision:
-                    await replica.propose(encode_command(SetSchema(number, schema.revision)))
-                    has_more = True
+                    activations.setdefault(replica, []).append(SetSchema(number, schema.revision))
                 elif not schema.is_enforced or replica.reports.schemas.get(number) == SchemaReport(
                     schema.revision, 0, []
                 ):
@@ -106,6 +106,7 @@ class SchemaScanner:
                     replica.reports.schemas[number] = SchemaReport(schema.revision, 0, [])
                 elif not (self.is_paused(collection) or self._catalog.schema_changes.awaits_backfill(number)):
                     due.setdefault(collection.namespace, []).append((replica, number, schema))
+        has_more = any([await _activate(replica, commands) for replica, commands in activations.items()])
         begun = {name: asyncio.create_task(self._step(name, due[name], now_s)) for name in due.keys() - self._steps}
         self._steps |= begun
         if begun:
@@ -166,6 +167,20 @@ class SchemaScanner:
         scan.ended_s = now_s
         reports.schemas[number] = SchemaReport(scan.revision, scan.violations, scan.first)
         return False
+
+
+async def _activate(replica: Replica, commands: Sequence[SetSchema]) -> bool:
+    """Propose commands together, so that they share log entries; return whether any has been applied."""
+
+    async def propose(command: SetSchema) -> bool:
+        try:
+            await replica.propose(encode_command(command))
+        except ThemisServerError:
+            return False
+        return True
+
+    batches = [commands[start : start + _ACTIVATIONS] for start in range(0, len(commands), _ACTIVATIONS)]
+    return any([any(await asyncio.gather(*map(propose, batch))) for batch in batches])
 
 
 def _read_page(state: Reader, start: bytes, end: bytes) -> tuple[list[tuple[bytes, bytes]], int]:
