@@ -444,6 +444,7 @@ def test_namespaces_do_not_come_into_being_where_that_is_switched_off(fleet: Fle
     client = SpecClient(node.port)
     client.call("putEntity", {}, urn=urn(), expect="namespace_not_found")
     client.call("createCollection", {"name": "x", "model": "graph"}, namespace="spec", expect="namespace_not_found")
+    client.call("startSchemaChange", LOAD, namespace="spec", expect="namespace_not_found")
     client.call("createNamespace", {"name": "spec"}, expect=201)
     client.call("putEntity", {}, urn=urn(), expect=201)
 

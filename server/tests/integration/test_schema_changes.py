@@ -1,15 +1,19 @@
-"""Schema changes on a real node. unit/schema_changes has the faults, and cluster/five_nodes the distribution."""
+"""Schema changes on a real node. unit/jobs has the faults at each step, and cluster/five_nodes the distribution."""
 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from pathlib import Path
 
 import pytest
 
-from server.tests.process import Fleet, Node
-from server.tests.schema_changes import change, contents, load, rows_of, table
+from server.tests.process import Fleet, Node, wait_for
+from server.tests.schema_changes import change, commit, contents, ended, fill, load, rows_of, start, table
+from server.tests.uploads import ended as import_ended
+from server.tests.uploads import sent
 from themis import ThemisClient, ThemisError
+from themis_server.cli.admin import main
 
 _numbers = itertools.count()
 
@@ -27,11 +31,24 @@ def db(node: Node) -> Iterator[ThemisClient]:
         yield client
 
 
+def error_of(call: Callable[[], object]) -> ThemisError:
+    with pytest.raises(ThemisError) as raised:
+        call()
+    return raised.value
+
+
 def refusal(db: ThemisClient, collection: str, **document: object) -> str:
     """Return the code of the error that a valid row gets with some attributes replaced."""
-    with pytest.raises(ThemisError) as raised:
-        db.collection(collection).insert({"id": 99, "code": "new", "amount": 1, "parent": 0, **document})
-    return str(raised.value.code)
+    row = {"id": 99, "code": "new", "amount": 1, "parent": 0, **document}
+    return str(error_of(lambda: db.collection(collection).insert(row)).code)
+
+
+def names(db: ThemisClient) -> list[str]:
+    return [one.name for one in db.list_collections()]
+
+
+def reach(db: ThemisClient, change_id: str, state: str) -> None:
+    wait_for(lambda: db.get_schema_change(change_id).state == state, state, every_s=0.002)
 
 
 @pytest.mark.core
@@ -62,3 +79,171 @@ def test_loaded_tables_are_published_with_their_constraints_and_can_be_changed(d
     assert refusal(db, "orders", amount=5, parent=1) == "unique_violation"
     db.collection("orders").insert({"id": 9, "code": "c1", "amount": 5, "parent": 4})
     assert [one.name for one in db.list_collections()] == ["customers", "notes", "orders"]
+
+
+def test_every_kind_of_write_obeys_what_is_being_validated_and_other_changes_wait(db: ThemisClient) -> None:
+    db.collection("users").put_many({f"k{n}": {"n": n, "team": "a", "at": 0} for n in range(1, 30001)})
+    db.collection("teams").put_many({"a": {}, "b": {}})
+    users, keys = db.collection("users"), [{"fields": ["team"], "references": "teams", "on_delete": "cascade"}]
+    schema = {"schema": {"properties": {"n": {"minimum": 1}}}, "foreign_keys": keys}
+    expiry = {"type": "ttl", "fields": ["at"], "expire_after_s": 0}
+    begun = start(db, {"name": "users", "schema": schema, "indexes": [expiry]})
+    reach(db, begun.change_id, "validating")
+    db.pause_job(begun.change_id)
+
+    def in_transaction() -> None:
+        with db.transaction() as transaction:
+            transaction.query("UPDATE 'k1' WITH {n: 0} IN users")
+
+    writes = [
+        lambda: users.put("k1", {"n": 0}),
+        lambda: users.patch("k1", {"n": 0}),
+        lambda: users.insert({"n": 0}),
+        lambda: users.put_many({"x": {"n": 0}, "y": {"n": -1}}),
+        lambda: users.update("k1", inc={"n": -1}),
+        lambda: users.update_where({"n": 2}, set={"n": 0}),
+        lambda: db.query("FOR d IN users FILTER d.n == 3 UPDATE d WITH {n: 0} IN users"),
+        lambda: db.query("FOR i IN 1..3000 INSERT {n: -i} INTO users"),
+        lambda: db.query("UPSERT {_key: 'k1'} INSERT {} UPDATE {n: 0} IN users"),
+        lambda: db.run_script("INSERT {n: 0} INTO users; RETURN 1"),
+        *[lambda: db.query("UPDATE 'k1' WITH {n: @n} IN users", {"n": 0})] * 4,  # the later ones run inline
+        in_transaction,
+    ]
+    for at, write in enumerate(writes):
+        assert "that a schema change is giving" in str(error_of(write)), at
+    import_ended(db, db.start_import(upload := sent(db, b"n\n0\n"), "users"))
+    assert "that a schema change is giving" in str(db.list_import_rejects(upload))
+    assert error_of(lambda: users.patch("k1", {"team": "c"})).code == "foreign_key_violation"
+    assert error_of(lambda: db.collection("teams").delete("a")).code == "foreign_key_violation", "nothing cascades yet"
+    users.patch("k1", {"team": "b", "n": 5})
+
+    for other in [
+        lambda: db.set_schema("users", {}),
+        lambda: db.create_index("users", ["n"]),
+        lambda: db.drop_collection("users"),
+        lambda: db.truncate_collection("users"),
+        lambda: db.rename_collection("teams", "groups"),
+        lambda: start(db, {"name": "teams", "indexes": []}),
+    ]:
+        assert begun.change_id in str(error_of(other))
+    assert error_of(lambda: db.set_placement(db.namespace, "colocated")).code == "conversion_conflict"
+    assert (db.list_indexes("users"), error_of(lambda: db.get_schema("users")).code) == ([], "schema_not_found")
+    db.cancel_job(begun.change_id)
+    assert ended(db, begun).state == "canceled"
+    assert db.query("FOR d IN users FILTER d.n > 0 COLLECT WITH COUNT INTO n RETURN [n, LENGTH(users)]") == [[30000] * 2]
+    users.put("k1", {"n": 0})
+
+
+@pytest.mark.usefixtures("backup_key")
+def test_staging_collections_are_invisible_and_gone_after_a_cancellation(
+    node: Node, db: ThemisClient, tmp_path: Path
+) -> None:
+    load(db, {"users": rows_of(2)}, table("users"))
+    before, wanted = contents(db), (table("users", replace=True), table("notes"))
+    fill(db, begun := start(db, *wanted), {"users": rows_of(5), "notes": rows_of(5)})
+    staging = begun.staging[0].name
+    assert (contents(db), db.query("FOR c IN COLLECTIONS() RETURN c.name")) == (before, ["users"])
+    assert {one.key for one in db.changes("users", since="start", follow=False)} == {"0", "1"}
+    assert error_of(lambda: list(db.changes(staging, follow=False))).code == "change_feed_unavailable"
+    assert error_of(lambda: db.drop_collection(staging)).code == "schema_change_conflict"
+    where = [str(tmp_path), "--endpoint", node.endpoint]
+    assert main(["backup", "create", *where]) == 0
+    assert main(["backup", "restore", *where, "--namespace", db.namespace, "--as", "restored"]) == 0
+    assert [one.name for one in db.list_collections(namespace="restored")] == ["users"]
+    assert db.query("RETURN LENGTH(users)", namespace="restored") == [2]
+
+    db.cancel_job(begun.change_id)
+    assert ended(db, begun).state == "canceled"
+    for write in (
+        lambda: db.collection(staging).put("a", {}),
+        lambda: db.collection(staging).put_many({"a": {}}),
+        lambda: db.query("INSERT {} INTO @@c", {"@c": staging}),
+    ):
+        assert "has ended" in str(error_of(write))
+    assert "not loading, but canceled" in str(error_of(lambda: commit(db, begun, *wanted)))
+    assert contents(db) == before
+
+
+def test_system_collections_are_neither_dropped_nor_replaced(db: ThemisClient) -> None:
+    assert db.next_value("invoice") == 1
+    db.collection("_migrations").put("001", {})
+    for name in ("_sequences", "_migrations"):
+        for fate in ({"drop": True}, {"model": "document", "load": True, "replace": True}):
+            assert "cannot drop or replace" in str(error_of(lambda: start(db, {"name": name, **fate})))  # noqa: B023
+    assert db.next_value("invoice") == 2
+
+
+def test_a_parent_is_dropped_or_replaced_only_with_its_children_redefined(db: ThemisClient) -> None:
+    load(db, {"teams": rows_of(3), "users": rows_of(3)}, table("teams"), table("users", "teams"))
+    before, teams, users = contents(db), table("teams", replace=True), table("users", "teams", load=False)
+    for alone in (teams, {"name": "teams", "drop": True}):
+        assert error_of(lambda: start(db, alone)).code == "required_by_constraint"  # noqa: B023
+    failed = load(db, {"teams": rows_of(2)}, teams, users)
+    assert [(one.collection, one.kind, one.keys) for one in failed.violations] == [("users", "foreign_key", ["2"])]
+    assert contents(db) == before
+    assert load(db, {"teams": rows_of(4)}, teams, users).state == "done"
+    db.collection("users").insert({"id": 3, "code": "c3", "amount": 1, "parent": 3})
+    assert error_of(lambda: db.collection("teams").delete("3")).code == "foreign_key_violation"
+    assert db.get_schema("users").state == "valid"
+    assert change(db, {"name": "teams", "drop": True}, table("users", load=False)).state == "done"
+    assert (names(db), [one.name for one in db.list_indexes("users")]) == (["users"], ["code", "amount"])
+
+
+def test_a_lenient_change_leaves_out_what_is_refused_or_violated_except_a_primary_key(db: ThemisClient) -> None:
+    users = table("users", "teams")
+    users["schema"]["checks"] |= {"broken": "NEW.", "kept": "NEW.id >= 0"}
+    users["indexes"].append({"name": "odd", "fields": ["a"], "type": "geo", "unique": True})
+    rows = {"teams": rows_of(1), "users": rows_of(3, code="same", amount=0)}
+    done = load(db, rows, table("teams"), users, lenient=True)
+    assert (done.state, {(one.kind, one.name, one.count) for one in done.violations}) == (
+        "done",
+        {("check", "broken", 0), ("index", "odd", 0), ("index", "code", 3), ("check", "positive", 3), ("foreign_key", "parent", 2)},
+    )  # fmt: skip
+    schema = db.get_schema("users")
+    assert (list(schema.checks), schema.foreign_keys, schema.state) == (["kept"], None, "valid")
+    assert [one.name for one in db.list_indexes("users")] == ["amount", "parent"]
+    failed = load(db, {"notes": {"other": rows_of(1)["0"]}}, table("notes"), lenient=True)
+    assert (failed.state, [one.kind for one in failed.violations], names(db)) == ("failed", ["primary_key"], [*rows])
+
+
+def test_graphs_options_and_search_indexes_are_published_too(db: ThemisClient) -> None:
+    db.collection("people").put("ann", {"bio": "plays chess"})
+    db.create_collection("knows", "graph")
+    db.collection("knows", model="graph").put("e", {"_from": "people/ann", "_to": "people/bob"})
+    edges = [{"collection": "knows", "from": ["people"], "to": ["people"]}]
+    graph = {"name": "net", "edge_definitions": edges, "orphan_collections": ["pets"], "integrity": True}
+    people = {"name": "people", "options": {"change_images": True}, "indexes": [{"type": "fulltext", "fields": ["bio"]}]}
+    before, failed = contents(db), change(db, people, graphs=[graph])
+    assert ([(one.kind, one.name, one.keys) for one in failed.violations], contents(db)) == (
+        [("graph", "net", ["e"])],
+        before,
+    )
+    db.collection("people").put("bob", {})
+    assert change(db, people, graphs=[graph]).state == "done"
+    assert (db.get_graph("net").state, names(db)) == ("valid", ["knows", "people", "pets"])
+    assert [(one.type, one.state) for one in db.list_indexes("people")] == [("fulltext", "ready")]
+    assert db.get_collection("people").options.change_images
+    dropped = {"name": "knows", "drop": True}
+    assert error_of(lambda: start(db, dropped)).code == "required_by_constraint"
+    assert change(db, dropped, drop_graphs=["net"]).state == "done"
+    assert (db.list_graphs(), names(db)) == ([], ["people", "pets"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("state", ["loading", "building", "validating", "finishing"])
+def test_a_change_goes_on_after_a_kill(fleet: Fleet, state: str) -> None:
+    node, wanted = fleet.start(), (table("teams", replace=True), table("users", "teams", replace=True))
+    with ThemisClient([node.endpoint], namespace="shop") as db:
+        load(db, {"teams": rows_of(2), "users": rows_of(2)}, *wanted)
+        fill(db, begun := start(db, *wanted), {"teams": rows_of(4000), "users": rows_of(3000)})
+        if state != "loading":
+            commit(db, begun, *wanted)
+        reach(db, begun.change_id, state)
+    node.kill()
+    with ThemisClient([node.start().endpoint], namespace="shop") as db:
+        assert db.query("RETURN [LENGTH(teams), LENGTH(users)]")[0] in ([2, 2], [4000, 3000])
+        assert refusal(db, "users", id=-1, code="c1") == "unique_violation"
+        assert ended(db, commit(db, begun, *wanted) if state == "loading" else begun).state == "done"
+        assert db.query("RETURN [LENGTH(teams), LENGTH(users)]") == [[4000, 3000]]
+        assert all([db.verify_index("users", one.name).sound for one in db.list_indexes("users")])
+    fleet.check_logs()

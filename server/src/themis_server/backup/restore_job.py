@@ -98,7 +98,8 @@ class RestoreJobs(Resumer):
 
     async def recover(self) -> None:
         """A staging collection may have lost updates or points, which no count shows. A command loads it again."""
-        await self._staging.discard([one.id for one in self._sync.catalog.by_prefix.values()])
+        catalog = self._sync.catalog
+        await self._staging.discard({one.id for one in catalog.by_prefix.values()} - catalog.schema_changes.staging)
 
     async def publish(
         self, restore: StoredRestore, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool

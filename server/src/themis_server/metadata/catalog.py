@@ -58,7 +58,7 @@ from themis_server.metadata.limits import batches
 from themis_server.metadata.quotas import check_collections
 from themis_server.metadata.registry import marker_key
 from themis_server.metadata.saved_queries import query_registry
-from themis_server.metadata.schema_changes import SchemaChanges
+from themis_server.metadata.schema_changes import SchemaChanges, refuse_staging_name
 from themis_server.metadata.schemas import SCHEMAS, Schema, SchemaRecord, decode
 from themis_server.metadata.store import Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
@@ -93,7 +93,7 @@ class Catalog:
 
     def __init__(self, store: MetadataStore, *, auto_create_namespaces: bool, auto_create_collections: bool) -> None:
         self._store = store
-        self._auto_create_namespaces = auto_create_namespaces
+        self.auto_create_namespaces = auto_create_namespaces
         self._auto_create_collections = auto_create_collections
         self.barrier = CatalogBarrier(store, self._revision_of)
         self.ids = IdAllocator(store)
@@ -382,7 +382,7 @@ class Catalog:
 
     def _may_create(self, prefix: UrnPrefix, code: ErrorCode) -> bool:
         if code == ErrorCode.NAMESPACE_NOT_FOUND:
-            return self._auto_create_namespaces and self._auto_create_collections
+            return self.auto_create_namespaces and self._auto_create_collections
         return code == ErrorCode.COLLECTION_NOT_FOUND and self.creates_on_write(prefix.namespace)
 
     def creates_on_write(self, namespace: str) -> bool:
@@ -433,7 +433,7 @@ class Catalog:
         staged_for: str = "",
     ) -> Collection:
         """Create a collection, and its namespace if allowed. `extras` is called with the record to be stored."""
-        if prefix.namespace not in self.namespaces and not self._auto_create_namespaces:
+        if prefix.namespace not in self.namespaces and not self.auto_create_namespaces:
             self.namespace(prefix.namespace)
         return await self._create(prefix, options, now_ms, extras, staged_for)
 
@@ -464,6 +464,7 @@ class Catalog:
     def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)
         if existing is None:
+            refuse_staging_name(prefix.collection)
             return
         if existing.record.model != prefix.model:
             raise model_mismatch(prefix.namespace, prefix.collection, existing.record.model, prefix.model)

@@ -15,7 +15,7 @@ from themis_server.metadata.catalog_keys import COLLECTIONS
 if TYPE_CHECKING:
     from themis_server.metadata.catalog import Catalog, Collection
 
-Operation: TypeAlias = Literal["alter", "rebalance", "convert", "truncate", "rename", "recover", "resume a cascade in"]
+Operation: TypeAlias = Literal["alter", "rebalance", "convert", "truncate", "rename", "redefine", "recover", "resume a cascade in"]
 
 EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
     "alter": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # any change of the catalog's collections, also a drop
@@ -23,6 +23,7 @@ EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
     "convert": dict.fromkeys(("schema_change", "restore", "cascade", "index_build"), ErrorCode.CONVERSION_CONFLICT),
     "truncate": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
     "rename": {"restore": ErrorCode.RESTORE_CONFLICT, "cascade": ErrorCode.REQUIRED_BY_CONSTRAINT},
+    "redefine": {"cascade": ErrorCode.SCHEMA_CHANGE_CONFLICT},  # by a schema change, which may refuse its next step
     "recover": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # it may yet refill the collection
     "resume a cascade in": {"restore": ErrorCode.RESTORE_CONFLICT},  # some children may not be published yet
 }

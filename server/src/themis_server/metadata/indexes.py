@@ -32,6 +32,8 @@ class NewIndex(NamedTuple):
 
     collection: Collection
     record: IndexRecord
+    has_entries: bool = False
+    """Whether only its claims and copies are new."""
 
 
 def added_by(catalog: Catalog, namespace: str, change: TransactionExtras) -> list[NewIndex]:

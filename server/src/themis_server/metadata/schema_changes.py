@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Collection as Container
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, Literal, NamedTuple, TypeAlias
@@ -25,6 +26,8 @@ from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
 
 _PROOFS_MAX: Final = 10_000
+_NAME_MAX: Final = 63
+_STAGING_NAME: Final = re.compile(r"_staged\.([0-9a-f]{12})\.\d+\.")
 
 State: TypeAlias = Literal["loading", "building", "validating", "finishing", "discarding", "done", "failed", "canceled"]
 ConstraintKind: TypeAlias = Literal["schema", "primary_key", "check", "foreign_key", "index", "graph"]
@@ -151,6 +154,18 @@ def conflict(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.SCHEMA_CHANGE_CONFLICT, detail)
 
 
+def staging_name(change_id: str, position: int, name: str) -> str:
+    """Return the name that a new collection has until its publication."""
+    return f"_staged.{change_id.rpartition('-')[2]}.{position}.{name}"[:_NAME_MAX]
+
+
+def refuse_staging_name(name: str) -> None:
+    """Keep a client that still loads from creating the staging collection of an ended change again."""
+    if found := _STAGING_NAME.match(name):
+        detail = f"there is no staging collection {name!r}: the job schema_change-{found[1]} has ended"
+        raise ThemisServerError(ErrorCode.COLLECTION_NOT_FOUND, detail)
+
+
 class SchemaChanges:
     """The cached records, and what follows from the unfinished ones."""
 
@@ -160,7 +175,10 @@ class SchemaChanges:
         )
         self.active: dict[str, SchemaChange] = {}
         """By key."""
-        self._staging: set[int] = set()
+        self.staging: set[int] = set()
+        """The ids of the staging collections."""
+        self.building: dict[int, str] = {}
+        """By collection id, the change that builds its staged indexes."""
         self.sealed: set[int] = set()
         """The ids of the staging collections that take no more writes."""
         self.schemas: dict[int, StagedSchema] = {}
@@ -180,7 +198,9 @@ class SchemaChanges:
         self._holders = {held: own for own, one in self.active.items() for held in _held_keys(one)}
         unpublished = self._collections("building", "validating", "discarding")
         self.sealed = {one.id for one in unpublished if one.staging_name}
-        self._staging = self.sealed | {one.id for one in self._collections("loading")}
+        self.staging = self.sealed | {one.id for one in self._collections("loading")}
+        building = [one for one in self.active.values() if one.record.state == "building"]
+        self.building = {collection.id: one.name for one in building for collection in one.record.collections}
         self.schemas = {}
         for change in self.active.values():
             if change.record.state in ("validating", "finishing"):
@@ -197,7 +217,7 @@ class SchemaChanges:
     def visible(self, collections: Mapping[str, Collection]) -> dict[str, Collection]:
         """Return some collections without the staging collections of changes, which no listing shows."""
         return {
-            name: one for name, one in collections.items() if not one.record.staged_for or one.id not in self._staging
+            name: one for name, one in collections.items() if not one.record.staged_for or one.id not in self.staging
         }
 
     def with_staged_keys(self, namespace: str, live: list[ForeignKey]) -> list[ForeignKey]:

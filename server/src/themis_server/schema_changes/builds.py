@@ -62,7 +62,8 @@ class IndexBuilds:
         ids = sorted({number for number, _ in unbuilt})
         writable = [number for number in ids if number not in self._catalog.schema_changes.sealed]
         await self._gateway.transaction_service.fence_all(writable, self._catalog.changed_at)
-        advanced = dict(zip(_numbers(unbuilt), await map_concurrently(self._finish_stage, unbuilt), strict=True))
+        results = await map_concurrently(self._finish_stage, unbuilt)
+        advanced = {(number, index.number): index for (number, _), index in zip(unbuilt, results, strict=True)}
         compares, operations = dict[str, int](), list[Put | Delete]()
         for number in ids:
             stored = indexes.record_of(self._catalog, number)
@@ -72,9 +73,7 @@ class IndexBuilds:
         for number, index in unbuilt:
             if advanced[number, index.number].failure is not None:
                 operations += map(begin_removal, index.hidden_ids)
-        if not set(_numbers(unbuilt)) <= {
-            (one.id, index.number) for one, index in self._staged() if (one.id, index) in unbuilt
-        }:
+        if not all([index in indexes.record_of(self._catalog, number).indexes for number, index in unbuilt]):
             return True  # another node has advanced them
         await self._records.commit(self._change, None, compares, operations)
         return True
@@ -98,7 +97,3 @@ class IndexBuilds:
                 parts += [(documents, built.get(index, 0.0)) for index in wanted[number]]
         done = int(sum([documents * part for documents, part in parts]))
         return done, sum([documents for documents, _ in parts]), all([part == 1 for _, part in parts])
-
-
-def _numbers(unbuilt: Sequence[tuple[int, IndexRecord]]) -> list[tuple[int, int]]:
-    return [(number, index.number) for number, index in unbuilt]

@@ -10,13 +10,13 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch
-from themis_server.metadata import indexes
+from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CollectionOptions, IndexesRecord
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.schema_changes import SchemaChangeRecord, StagedCollection, StagedGraph, conflict
+from themis_server.metadata.schema_changes import SchemaChangeRecord, StagedCollection, StagedGraph, conflict, staging_name
 from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord, require_supported
 from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
@@ -24,7 +24,6 @@ from themis_server.schema_changes.request import Omissions, Request, WantedColle
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _SYSTEM_COLLECTIONS: Final = (SEQUENCES, "_migrations")
-_NAME_MAX: Final = 63
 
 
 class Plan(NamedTuple):
@@ -66,7 +65,7 @@ class Planner:
         self._catalog = catalog
         self._namespace = namespace
         self._live = catalog.collections.get(namespace, {})
-        self._staging_prefix = f"_staged.{change_id.rpartition('-')[2]}."
+        self._change_id = change_id
         self._new_ids = ids
         self._now_ms = now_ms
         self._loaded = {one.name: one for one in loaded}
@@ -100,6 +99,8 @@ class Planner:
         self._require_unneeded({*request.dropped_graphs, *[one.name for one in graphs]}, request)
         existing = self._catalog.graphs.in_namespace(self._namespace)
         held = [name for name in (*self._drafts, *self._dropped, *self._parents) if name in self._live]
+        if any([one.record.cascades for one in self._live.values()]):
+            exclusions.require_allowed(self._catalog, "redefine", [self._live[name] for name in held])
         record = SchemaChangeRecord(
             "building",
             self._now_ms,
@@ -153,8 +154,8 @@ class Planner:
             detail = f"it is {'replaced' if replaced else 'missing'}, so it needs a model"
             raise ThemisServerError(ErrorCode.INVALID_BODY if replaced else ErrorCode.COLLECTION_NOT_FOUND, detail)
         if (staged := self._loaded.get(wanted.name)) is None:
-            staging_name = f"{self._staging_prefix}{len(self._drafts) + len(self._loaded)}.{wanted.name}"[:_NAME_MAX]
-            staged = StagedCollection(wanted.name, next(self._new_ids), wanted.model, staging_name, wanted.is_loaded)
+            name = staging_name(self._change_id, len(self._drafts) + len(self._loaded), wanted.name)
+            staged = StagedCollection(wanted.name, next(self._new_ids), wanted.model, name, wanted.is_loaded)
         elif staged.model != wanted.model:
             raise model_mismatch(self._namespace, wanted.name, staged.model, wanted.model)
         return replace(staged, replaced=0 if replaced is None else replaced.id)

@@ -22,7 +22,7 @@ from themis_server.metadata.schema_changes import (
     StagedCollection,
     StagedSchema,
 )
-from themis_server.metadata.store import FREES_SPACE, Delete, Put
+from themis_server.metadata.store import Delete, Put
 from themis_server.schema_changes.planner import Plan
 
 _LARGE: Final = bytes(INLINE_BYTES_MAX)
@@ -31,9 +31,16 @@ _ID_KEY: Final = f"/catalog/dropping/{2**32}"
 _OTHER_OPERATIONS: Final = 64
 
 
-def require_publishable(catalog: Catalog, namespace: str, plan: Plan) -> None:
-    """Raise transaction_too_large unless each transaction of a change, of which this is an upper bound, fits etcd."""
+def require_publishable(catalog: Catalog, namespace: str, plan: Plan, bytes_max: int) -> None:
+    """Raise transaction_too_large unless an upper bound of a change's transactions fits etcd, and `bytes_max`."""
     record, live = plan.record, catalog.collections.get(namespace, {})
+    # The publication has each schema under its own key, and in the record of the change.
+    if (size := 2 * len(msgspec.json.encode(record)) + len(msgspec.json.encode(plan.indexes))) > bytes_max:
+        raise ThemisServerError(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            f"the definitions of this change take {size:,} bytes of one metadata transaction, and the limit is "
+            f"{bytes_max:,} (limits.batch_bytes_max); split it",
+        )
     names = [*record.held, *[one.name for one in record.collections if one.name not in live]]
     graphs = [*record.dropped_graphs, *[one.name for one in record.graphs]]
     staging = {one.staging_name for one in record.collections}
@@ -116,9 +123,7 @@ class Publication:
         self.operations += [Delete(catalog.graphs.key(namespace, name)) for name in record.dropped_graphs]
         for name in record.dropped:
             self._drop(self._live[name])
-            self.operations += [Delete(collection_key(self._live[name])), FREES_SPACE][
-                : 1 + (name == record.dropped[-1])
-            ]
+            self.operations.append(Delete(collection_key(self._live[name])))
         # A stale node would go on to cascade from the parents of the foreign keys that this removes.
         keys, held = catalog.foreign_keys, [self._live[name].id for name in record.held]
         fenced = {*[number for number in held if not catalog.by_id[number].record.staged_for]}

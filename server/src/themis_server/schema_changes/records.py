@@ -34,9 +34,8 @@ from themis_server.schema_changes.publication import require_publishable
 from themis_server.schema_changes.request import Request
 
 KIND: Final = "schema_change"
-_ENDED_KEPT: Final = 8
 _UNFINISHED_MAX: Final = 32
-"""Per namespace."""
+"""Per namespace. As many ended ones are kept."""
 
 Recorder: TypeAlias = Callable[[SchemaChange], TransactionExtras]
 """Given a change as it is about to be stored, returns the idempotency record of the response."""
@@ -60,12 +59,11 @@ class ChangeRecords:
     # For clients
 
     async def start(self, namespace: str, request: Request, recorder: Recorder) -> None:
-        """Begin a change, in a namespace that is created if it is missing; raises as `Planner.plan`."""
+        """Begin a change, in a namespace that is created as for a new collection; raises as `Planner.plan`."""
         self._gateway.router.require(Feature.SCHEMA_CHANGES)
         catalog, now_ms = self._catalog, self._clock.unix_ms()
-        if namespace not in catalog.namespaces:
-            plan = Planner(catalog, namespace, "", count(1), now_ms).plan(request)
-            require_publishable(catalog, namespace, plan)
+        if namespace not in catalog.namespaces and catalog.auto_create_namespaces:
+            self._plan(SchemaChange(namespace, "", SchemaChangeRecord("loading", now_ms), 0), request, count(1))
             await self._create_namespace(namespace, now_ms)
         if sum([one.namespace == namespace for one in catalog.schema_changes.active.values()]) >= _UNFINISHED_MAX:
             raise conflict(f"a namespace has at most {_UNFINISHED_MAX} unfinished schema changes; cancel some")
@@ -92,14 +90,12 @@ class ChangeRecords:
         await self._stage(change, request._replace(label=request.label or change.record.label), recorder, is_final=True)
 
     async def _stage(self, change: SchemaChange, request: Request, recorder: Recorder, *, is_final: bool) -> None:
-        catalog, name, now_ms = self._catalog, change.namespace, self._clock.unix_ms()
+        catalog, name = self._catalog, change.namespace
         slot = catalog.namespace(name).record.slot
         ids = count(first := (await catalog.ids.take(slot, 0)).first)
         await catalog.confirm_all()  # every collection up to that id
         # No await between the plan and the revisions that the transaction compares.
-        plan = Planner(catalog, name, change.name, ids, now_ms, change.record.collections).plan(request)
-        require_publishable(catalog, name, plan)
-        self._require_quota(name, plan.record)
+        plan = self._plan(change, request, ids)
         plan = _with_hidden_ids(plan, slot, ids) if is_final else _for_loading(plan)
         staged = change._replace(record=replace(plan.record, started_ms=change.record.started_ms))
         compares, operations = self._staging_operations(staged, plan, {one.id for one in change.record.collections})
@@ -110,6 +106,13 @@ class ChangeRecords:
                 raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a collection was created concurrently; retry")
             extras = recorder(staged).joined(TransactionExtras(taken.compares, taken.puts))
             await self.commit(change, staged.record, compares, operations, extras)
+
+    def _plan(self, change: SchemaChange, request: Request, ids: Iterator[int]) -> Plan:
+        catalog, name, now_ms = self._catalog, change.namespace, self._clock.unix_ms()
+        plan = Planner(catalog, name, change.name, ids, now_ms, change.record.collections).plan(request)
+        require_publishable(catalog, name, plan, self._gateway.writes.commands.limits.atomic_bytes_max)
+        self._require_quota(name, plan.record)
+        return plan
 
     def _staging_operations(
         self, change: SchemaChange, plan: Plan, created: set[int]
@@ -131,13 +134,14 @@ class ChangeRecords:
             if plan.indexes[one.id] != indexes.record_of(catalog, one.id):
                 operations.append(put_indexes(one.id, plan.indexes[one.id]))
             if one.staging_name and one.id not in created:
-                options = CollectionOptions(description=f"Becomes {one.name} when the job {change.name} is done.")
+                about = f"Becomes {one.name} when the job {change.name} is done."
+                options = CollectionOptions(about, change_feed=False)
                 staging = CollectionRecord(one.id, one.model, options, self._clock.unix_ms(), staged_for=one.name)
                 compares[key := f"{COLLECTIONS}{namespace.name}/{one.staging_name}"] = 0
                 operations.append(Put(key, _encode(staging)))
         records = catalog.schema_changes.records
         ended = [one for one in records.in_namespace(namespace.name).values() if not one.record.is_active]
-        oldest = sorted(ended, key=lambda one: one.revision)[:-_ENDED_KEPT]
+        oldest = sorted(ended, key=lambda one: one.revision)[:-_UNFINISHED_MAX]
         return compares, [*operations, *[Delete(records.key(namespace.name, one.name)) for one in oldest]]
 
     def _require_quota(self, namespace: str, record: SchemaChangeRecord) -> None:
@@ -160,9 +164,11 @@ class ChangeRecords:
                 known_schema = None if old is None else old.record
                 await admitted.enter_async_context(quotas.admit_definition(namespace, one.schema, known_schema))
             if (collection := catalog.by_id.get(one.id)) is not None:
-                known = {index.number for index in indexes.record_of(catalog, one.id).indexes}
-                planned = (*plan.indexes[one.id].indexes, *one.search_indexes)
-                added += [indexes.NewIndex(collection, index) for index in planned if index.number not in known]
+                known = {index.number: index for index in indexes.record_of(catalog, one.id).indexes}
+                for index in (*plan.indexes[one.id].indexes, *one.search_indexes):
+                    # While a collection was loading, its indexes had no claims and copies.
+                    if (stored := known.get(index.number)) is None or (index.hidden_ids and not stored.hidden_ids):
+                        added.append(indexes.NewIndex(collection, index, has_entries=stored is not None))
         for graph in plan.record.graphs:
             entry = catalog.graphs.in_namespace(namespace).get(graph.name)
             await admitted.enter_async_context(quotas.admit_definition(namespace, graph.record, entry and entry.record))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final
 
@@ -29,6 +29,7 @@ IDLE_MAX_S: Final = 3600.0
 """After this long without a write, the client of a loading change counts as lost."""
 _IDLE_CHECK_S: Final = 60.0
 _SHARD_POLL_S: Final = 0.05
+_SHARD_POLL_MAX_S: Final = 1.0
 _DESCRIBED_MAX: Final = 3
 
 
@@ -85,6 +86,7 @@ class ChangeSteps:
         if not change.record.is_lenient and (violations := builds.violations()):
             await self._fail(change, violations)
             return
+        pauses = _pauses()
         while self._is_current(change):
             done, total, is_complete = await builds.local_progress()
             if is_complete:
@@ -94,7 +96,7 @@ class ChangeSteps:
                 )
                 return
             execution.report(done, total)
-            await execution.sleep(_SHARD_POLL_S)
+            await execution.sleep(next(pauses))
 
     async def _validate(self, change: SchemaChange, execution: Execution) -> None:
         record = change.record
@@ -121,10 +123,10 @@ class ChangeSteps:
         await self._changes.remove_dropped(await self._records.discard(change))
 
     async def _finish(self, change: SchemaChange, execution: Execution) -> None:
-        record, by_id = change.record, self._catalog.by_id
+        record = change.record
         for number in record.ids.values():
-            while number in by_id and by_id[number].record.pending_fence is not None:
-                await self._gateway.pending_fences.complete(by_id[number])
+            while (found := self._catalog.by_id.get(number)) is not None and found.record.pending_fence is not None:
+                await self._gateway.pending_fences.complete(found)
                 await self._catalog.confirm_all()
         await self._service.fence_all(record.fenced, change.revision)
         await self._changes.remove_dropped(record.obsolete)
@@ -135,8 +137,11 @@ class ChangeSteps:
             refused = await Backfiller(self._gateway, change, _Checkpoints(execution).pause).run()
             await self._end_backfill(change, refused)
             return
+        if record.dropped:  # the shards still serve data that waits for a backup
+            await self._gateway.catalog_lease.revoke_others(self._gateway.pending_fences.notify_nodes)
+        pauses = _pauses()
         while self._is_current(change) and not await self._is_settled(change):
-            await execution.sleep(_SHARD_POLL_S)
+            await execution.sleep(next(pauses))
         await self._records.end(change, "done")
 
     async def _end_backfill(self, change: SchemaChange, refused: Sequence[ConstraintViolation]) -> None:
@@ -187,6 +192,14 @@ class ChangeSteps:
         found = await map_concurrently(lambda one: self._searches(one.id, one.search_indexes), searched)
         # A search index that cannot be built says so in its description.
         return all([status.progress >= 1 or status.error for statuses in found for status in statuses.values()])
+
+
+def _pauses() -> Iterator[float]:
+    """Yield growing intervals between polls of the shards, each of which asks about every collection."""
+    pause_s = _SHARD_POLL_S
+    while True:
+        yield pause_s
+        pause_s = min(1.25 * pause_s, _SHARD_POLL_MAX_S)
 
 
 class _Checkpoints:

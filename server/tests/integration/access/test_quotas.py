@@ -211,6 +211,23 @@ def test_writes_with_constraints_are_limited(root: Caller, lab: Callable[..., An
     assert outcome(root.query("FOR d IN docs REMOVE d IN docs", "lab", options=options)) == 200
 
 
+def test_a_schema_change_must_fit_with_its_collections_and_claims(root: Caller, lab: Callable[..., Any]) -> None:
+    path, unique = "/namespaces/lab/schema-changes", [{"fields": ["n"], "unique": True}]
+    docs = {"name": "docs", "model": "document", "load": True, "replace": True, "indexes": unique}
+    root.ok("PUT", f"/entity/{urn('lab')}", {})
+    lab(collections=1)
+    assert outcome(root("POST", path, {"collections": [docs, {"name": "more", "model": "graph"}]})) == "quota_exceeded"
+    begun = root.ok("POST", path, body := {"collections": [docs]})
+    fill, commit = f"FOR n IN 1..100 INSERT {{n}} INTO `{begun['staging'][0]['name']}`", f"{path}/{begun['change_id']}"
+    root.query(fill, "lab").raise_for_status()
+    loaded = lab()["stored_bytes"]
+    assert lab(stored_bytes=loaded + 100)["collections"] == 1
+    assert outcome(root.query(fill, "lab")) == outcome(root("POST", f"{commit}/commit", body)) == "quota_exceeded"
+    lab(stored_bytes=3 * loaded)
+    root.ok("POST", f"{commit}/commit", body)
+    until(lambda: root.ok("GET", commit)["state"] == "done", "the change")
+
+
 def _index(root: Caller, **options: Any) -> None:
     root.ok("POST", f"{LAB_DOCS}/indexes", {"name": "by_n", "fields": ["n"], **options})
     until(lambda: root.ok("GET", f"{LAB_DOCS}/indexes")["items"][0]["state"] == "ready", "the index is built")

@@ -74,6 +74,9 @@ class Scenario:
 
     async def check(self, world, *, is_done):
         assert await world.db.rows("users") == USERS
+        self.check_storage(world)
+
+    def check_storage(self, world):
         found = {int.from_bytes(key[3:7]) for key, _ in world.state.scan(b"E", b"F")}
         assert found <= set(stored_ids(world.catalog.by_prefix.values())), "it has left rows behind"
 

@@ -8,6 +8,7 @@ import pytest
 from server.tests.unit.inprocess import refused
 from server.tests.unit.jobs.local_scenarios import LOCAL_SCENARIOS
 from server.tests.unit.jobs.scenarios import SCENARIOS
+from server.tests.unit.jobs.schema_change_scenarios import SCHEMA_CHANGE_SCENARIOS
 from server.tests.unit.jobs.world import simulate
 from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
@@ -16,7 +17,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.statemachine.command import Commit, Mutate, decode_entry, encode_entry
 from tools.matrices import sample
 
-pytestmark = [pytest.mark.medium, pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS])]
+pytestmark = [pytest.mark.medium, pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS, *SCHEMA_CHANGE_SCENARIOS])]
 
 
 async def steer(world, action):

@@ -219,7 +219,7 @@ def _add_collection(wanted: _Wanted, collection: Collection) -> None:
 
 def _parts_of_new(new: NewIndex) -> list[IndexPart]:
     part = partial(IndexPart, new.collection.id, new.collection.namespace, new.record.index)
-    parts = [part("segments" if new.record.is_search else "entries", new.record.dimensions)]
+    parts = [] if new.has_entries else [part("segments" if new.record.is_search else "entries", new.record.dimensions)]
     if new.record.uniqueness is not None:
         parts.append(part("claims"))
     if new.record.is_global and slot_of(new.collection.id) is None:
