@@ -114,6 +114,7 @@ nav:
       - develop/schemas.md
       - develop/schema-files.md
       - develop/migrations.md
+      - develop/schema-changes.md
       - develop/search-box.md
       - develop/full-text-search.md
       - develop/vector-search.md
@@ -214,6 +215,7 @@ nav:
       - Change images: internals/change-images.md
       - Large cascades: internals/cascades.md
       - Jobs: internals/jobs.md
+      - Schema changes: internals/schema-changes.md
       - Conversion: internals/conversion.md
       - Space reclamation: internals/space.md
       - Query execution: internals/queries.md

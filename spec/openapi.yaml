@@ -2351,8 +2351,8 @@ paths:
         at once. Meanwhile writes must satisfy both definitions, and other changes of these collections are refused. If the
         job fails or is canceled, nothing has changed.
 
-        With a collection to `load`, the change waits in the state `loading` for commitSchemaChange. It is canceled after
-        an hour without writes. A change has room for about 700 collections, and is `transaction_too_large` beyond that.
+        With a collection to `load`, the change waits in the state `loading` for commitSchemaChange. It fails after
+        an hour without writes. A change has room for about 500 collections, and is `transaction_too_large` beyond that.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: batch

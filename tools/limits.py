@@ -109,6 +109,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("collections and unique indexes ever created in a colocated slot", "storage.placement:SERIALS"),
         Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
         Limit("global indexes of a collection", "metadata.indexes:GLOBAL_INDEXES_MAX"),
+        Limit("unfinished schema changes of a namespace", "schema_changes.records:_UNFINISHED_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
         Limit("array elements of a document in a unique index", "gateway.transactions.unique.claims:VALUES_MAX"),
         Limit("unique values that a transaction adds or removes", "gateway.transactions.unique.constraint:CLAIMS_MAX"),

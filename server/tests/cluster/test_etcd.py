@@ -16,10 +16,9 @@ from pathlib import Path
 import httpx
 import pytest
 
+from server.tests import schema_changes
 from server.tests.cluster.harness import Cluster, Written, join_token, keyed, load, newcomer, until, urn
 from server.tests.process import SERVER
-from server.tests.schema_changes import load as load_tables
-from server.tests.schema_changes import start, table
 from themis import ThemisClient, ThemisError
 from tools.cluster import __main__ as command
 from tools.cluster import etcd, process
@@ -319,14 +318,14 @@ def test_a_node_that_missed_the_lost_changes_gives_out_no_collection_id_again(on
 def test_the_largest_schema_change_fits_into_etcd(tmp_path: Path) -> None:
     def tables(count: int) -> list[dict[str, object]]:
         names = [f"{number:063}" for number in range(count)]
-        return [table(name, names[0], replace=True) for name in names]
+        return [schema_changes.table(name, names[0], replace=True) for name in names]
 
     with Cluster.formed(tmp_path / "cluster", nodes=1, metadata="etcd") as cluster:
         with ThemisClient([cluster.nodes[0].endpoint], namespace="n" * 63, timeout=200) as db:
             db.create_namespace(db.namespace, placement="colocated")
             with pytest.raises(ThemisError, match="split it"):
-                start(db, *tables(1000))
+                schema_changes.start(db, *tables(1000))
             for _ in ("created", "replaced"):
-                assert load_tables(db, {}, *tables(500)).state == "done"
+                assert schema_changes.load(db, {}, *tables(500)).state == "done"
             assert len(db.list_collections()) == 500
         cluster.check_logs()

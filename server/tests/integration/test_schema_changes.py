@@ -130,7 +130,9 @@ def test_every_kind_of_write_obeys_what_is_being_validated_and_other_changes_wai
     assert (db.list_indexes("users"), error_of(lambda: db.get_schema("users")).code) == ([], "schema_not_found")
     db.cancel_job(begun.change_id)
     assert ended(db, begun).state == "canceled"
-    assert db.query("FOR d IN users FILTER d.n > 0 COLLECT WITH COUNT INTO n RETURN [n, LENGTH(users)]") == [[30000] * 2]
+    assert db.query("FOR d IN users FILTER d.n > 0 COLLECT WITH COUNT INTO n RETURN [n, LENGTH(users)]") == [
+        [30000] * 2
+    ]
     users.put("k1", {"n": 0})
 
 
@@ -150,7 +152,7 @@ def test_staging_collections_are_invisible_and_gone_after_a_cancellation(
     assert main(["backup", "create", *where]) == 0
     assert main(["backup", "restore", *where, "--namespace", db.namespace, "--as", "restored"]) == 0
     assert [one.name for one in db.list_collections(namespace="restored")] == ["users"]
-    assert db.query("RETURN LENGTH(users)", namespace="restored") == [2]
+    assert db.count_collection("users", namespace="restored").count == 2
 
     db.cancel_job(begun.change_id)
     assert ended(db, begun).state == "canceled"
@@ -195,10 +197,14 @@ def test_a_lenient_change_leaves_out_what_is_refused_or_violated_except_a_primar
     users["indexes"].append({"name": "odd", "fields": ["a"], "type": "geo", "unique": True})
     rows = {"teams": rows_of(1), "users": rows_of(3, code="same", amount=0)}
     done = load(db, rows, table("teams"), users, lenient=True)
-    assert (done.state, {(one.kind, one.name, one.count) for one in done.violations}) == (
-        "done",
-        {("check", "broken", 0), ("index", "odd", 0), ("index", "code", 3), ("check", "positive", 3), ("foreign_key", "parent", 2)},
-    )  # fmt: skip
+    assert done.state == "done"
+    assert {(one.kind, one.name): one.count for one in done.violations} == {
+        ("check", "broken"): 0,
+        ("index", "odd"): 0,
+        ("index", "code"): 3,
+        ("check", "positive"): 3,
+        ("foreign_key", "parent"): 2,
+    }
     schema = db.get_schema("users")
     assert (list(schema.checks), schema.foreign_keys, schema.state) == (["kept"], None, "valid")
     assert [one.name for one in db.list_indexes("users")] == ["amount", "parent"]
@@ -212,7 +218,11 @@ def test_graphs_options_and_search_indexes_are_published_too(db: ThemisClient) -
     db.collection("knows", model="graph").put("e", {"_from": "people/ann", "_to": "people/bob"})
     edges = [{"collection": "knows", "from": ["people"], "to": ["people"]}]
     graph = {"name": "net", "edge_definitions": edges, "orphan_collections": ["pets"], "integrity": True}
-    people = {"name": "people", "options": {"change_images": True}, "indexes": [{"type": "fulltext", "fields": ["bio"]}]}
+    people = {
+        "name": "people",
+        "options": {"change_images": True},
+        "indexes": [{"type": "fulltext", "fields": ["bio"]}],
+    }
     before, failed = contents(db), change(db, people, graphs=[graph])
     assert ([(one.kind, one.name, one.keys) for one in failed.violations], contents(db)) == (
         [("graph", "net", ["e"])],

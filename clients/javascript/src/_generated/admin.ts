@@ -564,9 +564,8 @@ export class Admin {
    * refused. If the job fails or is canceled, nothing has changed.
    *
    * With a collection to `load`, the change waits in the state `loading` for
-   * `commitSchemaChange`. It is canceled after an hour without writes. A change
-   * has room for about 700 collections, and is `transaction_too_large` beyond
-   * that.
+   * `commitSchemaChange`. It fails after an hour without writes. A change has
+   * room for about 500 collections, and is `transaction_too_large` beyond that.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the

@@ -37,12 +37,18 @@ if TYPE_CHECKING:
     from themis._generated.models import ClusterShardList as ClusterShardList
     from themis._generated.models import ClusterStatus as ClusterStatus
     from themis._generated.models import Collection as Collection
+    from themis._generated.models import CollectionChange as CollectionChange
     from themis._generated.models import CollectionCount as CollectionCount
+    from themis._generated.models import CollectionOptionsChange as CollectionOptionsChange
+    from themis._generated.models import CollectionSchemaChange as CollectionSchemaChange
     from themis._generated.models import EdgeDefinition as EdgeDefinition
     from themis._generated.models import ForeignKey as ForeignKey
     from themis._generated.models import ForeignKeyDefinition as ForeignKeyDefinition
     from themis._generated.models import Graph as Graph
+    from themis._generated.models import GraphCreate as GraphCreate
+    from themis._generated.models import GraphEdges as GraphEdges
     from themis._generated.models import GraphPath as GraphPath
+    from themis._generated.models import IndexCreate as IndexCreate
     from themis._generated.models import JoinToken as JoinToken
     from themis._generated.models import JoinTokenCreated as JoinTokenCreated
     from themis._generated.models import LeaderTransferred as LeaderTransferred
@@ -55,6 +61,7 @@ if TYPE_CHECKING:
     from themis._generated.models import QueryStopped as QueryStopped
     from themis._generated.models import ReplicasSet as ReplicasSet
     from themis._generated.models import ReplicaStatus as ReplicaStatus
+    from themis._generated.models import SchemaChange as SchemaChange
     from themis._generated.models import ShardChanged as ShardChanged
     from themis._generated.models import Topology as Topology
     from themis._generated.models import UnreachableNode as UnreachableNode
@@ -192,9 +199,12 @@ __all__ = [
     "ClusterShardList",
     "ClusterStatus",
     "Collection",
+    "CollectionChange",
     "CollectionCount",
     "CollectionHandle",
     "CollectionNotFound",
+    "CollectionOptionsChange",
+    "CollectionSchemaChange",
     "ConfigurationError",
     "Conflict",
     "ConnectOptions",
@@ -218,9 +228,12 @@ __all__ = [
     "ForeignKeyDefinition",
     "ForeignKeyViolation",
     "Graph",
+    "GraphCreate",
+    "GraphEdges",
     "GraphPath",
     "Hooks",
     "IdempotencyKeyReused",
+    "IndexCreate",
     "InvalidName",
     "InvalidUrn",
     "JoinToken",
@@ -260,6 +273,7 @@ __all__ = [
     "RetryPolicy",
     "RowStream",
     "Rows",
+    "SchemaChange",
     "SchemaViolation",
     "SearchHit",
     "SearchResult",
@@ -308,7 +322,8 @@ _MODULES = {
     "_generated.models": [
         "AdminMetrics", "AdminTopology", "ClusterNode", "ClusterNodeDetail", "ClusterNodeList", "ClusterShard",
         "ClusterShardList", "ClusterStatus", "Collection", "CollectionCount", "EdgeDefinition", "Graph", "GraphPath",
-        "ForeignKey", "ForeignKeyDefinition",
+        "ForeignKey", "ForeignKeyDefinition", "CollectionChange", "CollectionOptionsChange", "CollectionSchemaChange",
+        "GraphCreate", "GraphEdges", "IndexCreate", "SchemaChange",
         "JoinToken", "JoinTokenCreated", "LeaderTransferred", "Namespace", "NodeChanged", "NodeRemoved",
         "QueryLanguage", "QueryList", "QueryStats", "QueryStopped", "ReplicaStatus", "ReplicasSet", "ShardChanged",
         "Topology", "UnreachableNode", "VersionInfo",

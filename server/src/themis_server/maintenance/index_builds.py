@@ -86,7 +86,9 @@ class IndexBuildResumer(Resumer):
 
     def is_paused(self, collection_id: int, number: int) -> bool:
         """Whether the build of an index is paused, or the schema change that stages it."""
-        if (change := self._catalog.schema_changes.building.get(collection_id)) and not self._index(collection_id, number):
+        if (change := self._catalog.schema_changes.building.get(collection_id)) and not self._index(
+            collection_id, number
+        ):
             return self._registry.is_paused(change)
         return self._registry.is_paused(job_id(self.kind, collection_id, number))
 

@@ -15,7 +15,9 @@ from themis_server.metadata.catalog_keys import COLLECTIONS
 if TYPE_CHECKING:
     from themis_server.metadata.catalog import Catalog, Collection
 
-Operation: TypeAlias = Literal["alter", "rebalance", "convert", "truncate", "rename", "redefine", "recover", "resume a cascade in"]
+Operation: TypeAlias = Literal[
+    "alter", "rebalance", "convert", "truncate", "rename", "redefine", "recover", "resume a cascade in"
+]
 
 EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
     "alter": {"conversion": ErrorCode.NAMESPACE_CONVERTING},  # any change of the catalog's collections, also a drop

@@ -7,7 +7,6 @@ of write fences and one catalog transaction, however many indexes there are.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
 
 from msgspec.structs import replace
 
@@ -26,7 +25,10 @@ from themis_server.shard.read_guard import STRONG
 
 
 class IndexBuilds:
-    """The builds of one change, whose sealed collections are fenced. Event loop only; the methods raise `ThemisServerError`, and can be repeated."""
+    """The builds of one change, whose sealed collections are fenced. Event loop only.
+
+    The methods raise `ThemisServerError`, and can be repeated.
+    """
 
     def __init__(self, gateway: Gateway, records: ChangeRecords, change: SchemaChange, pace: Pace) -> None:
         self._gateway = gateway

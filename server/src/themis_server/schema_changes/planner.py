@@ -16,7 +16,13 @@ from themis_server.metadata.catalog_records import CollectionOptions, IndexesRec
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.schema_changes import SchemaChangeRecord, StagedCollection, StagedGraph, conflict, staging_name
+from themis_server.metadata.schema_changes import (
+    SchemaChangeRecord,
+    StagedCollection,
+    StagedGraph,
+    conflict,
+    staging_name,
+)
 from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord, require_supported
 from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan

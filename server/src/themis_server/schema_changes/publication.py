@@ -55,7 +55,7 @@ def require_publishable(catalog: Catalog, namespace: str, plan: Plan, bytes_max:
         raise ThemisServerError(
             ErrorCode.TRANSACTION_TOO_LARGE,
             f"a change of {len(record.collections) + len(record.dropped):,} collections and {len(graphs):,} graphs "
-            "does not fit into one metadata transaction, which has room for about 700 collections; split it",
+            "does not fit into one metadata transaction, which has room for about 500 collections; split it",
         )
 
 

@@ -51,7 +51,9 @@ def query(cluster: Cluster, node, text: str):
 def test_readers_see_all_collections_replaced_at_once(cluster: Cluster, db: ThemisClient) -> None:
     wanted = table("teams", replace=True), table("users", "teams", replace=True), table("notes", replace=True)
     scans = [f"(FOR d IN {one['name']} RETURN d.age)" for one in wanted]
-    texts = itertools.cycle([f"RETURN UNION({', '.join(scans)})", "RETURN [DOCUMENT('teams/1').age, DOCUMENT('notes/2').age]"])
+    texts = itertools.cycle(
+        [f"RETURN UNION({', '.join(scans)})", "RETURN [DOCUMENT('teams/1').age, DOCUMENT('notes/2').age]"]
+    )
     newest, seen = [0], Counter()
 
     def read(node):

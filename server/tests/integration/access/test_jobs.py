@@ -59,6 +59,16 @@ def test_an_operator_pauses_a_restore_and_only_the_admin_of_the_cluster_cancels_
     _ended(tenants.root, "restore")
 
 
+def test_an_operator_pauses_a_schema_change_and_only_an_admin_cancels_it(tenants: Tenants) -> None:
+    body = {"collections": [{"name": "loaded", "model": "document", "load": True}]}
+    job = tenants["admin"].ok("POST", "/namespaces/shop/schema-changes", body)["change_id"]
+    admins = {"admin", "cluster", "narrowed"}
+
+    assert _controllers(tenants, job, "pause") == admins | {"operator"}
+    assert _controllers(tenants, job, "cancel") == admins
+    _ended(tenants.root, "schema_change")
+
+
 def test_only_operators_control_a_backup(tenants: Tenants) -> None:
     assert tenants.root("POST", "/api/admin/backups?encrypted=true", b"", **BYTES).is_success
 

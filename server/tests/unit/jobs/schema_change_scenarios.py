@@ -59,7 +59,9 @@ class SchemaChanging(Scenario):
 class Redefinition(SchemaChanging):
     """`users` gets a schema, a foreign key and other indexes, `notes` is created, and `legacy` dropped."""
 
-    schema = SchemaRecord({"required": ["v"]}, checks={"small": "NEW.v < 100"}, foreign_keys=(foreign_key("v", "teams"),))
+    schema = SchemaRecord(
+        {"required": ["v"]}, checks={"small": "NEW.v < 100"}, foreign_keys=(foreign_key("v", "teams"),)
+    )
     is_valid = True
 
     async def begin(self, world):

@@ -17,7 +17,10 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.statemachine.command import Commit, Mutate, decode_entry, encode_entry
 from tools.matrices import sample
 
-pytestmark = [pytest.mark.medium, pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS, *SCHEMA_CHANGE_SCENARIOS])]
+pytestmark = [
+    pytest.mark.medium,
+    pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS, *SCHEMA_CHANGE_SCENARIOS]),
+]
 
 
 async def steer(world, action):

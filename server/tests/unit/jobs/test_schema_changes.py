@@ -19,7 +19,6 @@ from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.schemas import SchemaRecord
-from themis_server.schema_changes.request import WantedCollection
 from tools.matrices import sample
 
 
@@ -158,7 +157,9 @@ def _table(number):
     return wanted(f"t{number}", index("code", "code", unique=True), index("n", "n"), schema=schema, is_loaded=True)
 
 
-@pytest.mark.parametrize("count", [pytest.param(10, marks=pytest.mark.medium), pytest.param(150, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(
+    "count", [pytest.param(10, marks=pytest.mark.medium), pytest.param(150, marks=pytest.mark.slow)]
+)
 def test_many_small_tables_take_seven_catalog_changes_and_share_their_commits(count):
     async def run(world):
         commands = world.gateway.writes.commands

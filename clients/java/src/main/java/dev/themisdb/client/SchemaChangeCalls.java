@@ -78,8 +78,8 @@ abstract class SchemaChangeCalls extends AdminCalls {
    * changes of these collections are refused. If the job fails or is canceled, nothing has changed.
    *
    * <p>With a collection to {@code load}, the change waits in the state {@code loading} for {@link
-   * #commitSchemaChange}. It is canceled after an hour without writes. A change has room for about
-   * 700 collections, and is {@code transaction_too_large} beyond that.
+   * #commitSchemaChange}. It fails after an hour without writes. A change has room for about 500
+   * collections, and is {@code transaction_too_large} beyond that.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#COLLECTION_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, {@link
