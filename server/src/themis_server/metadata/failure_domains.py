@@ -8,7 +8,7 @@ the best one, and adding or removing one voter at a time by the same measure fin
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Container, Iterable, Mapping
+from collections.abc import Callable, Collection, Container, Iterable, Mapping
 from typing import Final, NamedTuple, TypeVar
 
 from themis_server.ids import machine_of
@@ -121,6 +121,21 @@ class FailureDomains:
             )
             for rack in set(self.racks.values())
         }
+
+    def added_crowding(self, voters: Collection[str]) -> Callable[[str], tuple[bool, ...]]:
+        """Return a function that tells, for each field of `Crowding`, whether one more voter on a node raises it."""
+        racks = [self.racks[node_id] for node_id in voters if node_id in self.racks]
+        datacenters = [rack.datacenter for rack in racks]
+        tolerated = _tolerated(len(voters) + 1)
+        has_racks = len(self._rack_machines) >= DOMAINS_MIN
+        has_datacenters = len(self._datacenter_machines) >= DOMAINS_MIN
+
+        def added(node_id: str) -> tuple[bool, ...]:
+            rack = self.racks[node_id]
+            near, far = racks.count(rack), datacenters.count(rack.datacenter)
+            return has_racks and near >= tolerated, has_datacenters and far >= tolerated, near > 0, far > 0
+
+        return added
 
     def least_crowding(self, size: int) -> Crowding:
         """Return the crowding of the best placement of `size` voters on the eligible nodes."""

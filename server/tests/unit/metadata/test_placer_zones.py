@@ -179,7 +179,7 @@ def test_every_order_of_joins_survives_the_loss_of_a_zone(order: tuple[str, ...]
         (balance, "_spread", lambda draft: None, "less than it could"),
         (members, "_spread", lambda cluster, chosen: chosen, "survives less"),
         (Crowding, "urgent", property(lambda self: (self.rack_excess, self.sharing_racks)), "less than it could"),
-        (Crowding, "__gt__", lambda self, other: False, "less than it did|does not come to rest"),
+        (FailureDomains, "added_crowding", lambda *_: lambda _: (), "less than it did|does not come to rest"),
     ],
     ids=["shards stay", "the metadata stays", "datacenters are ignored", "load is balanced at any price"],
 )

@@ -90,7 +90,8 @@ def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
     if not draft.is_unchanged(shard):
         return False
     others = cluster.voters[shard.group] - {source}
-    crowding = cluster.domains.crowding(cluster.voters[shard.group])
+    added_crowding = cluster.domains.added_crowding(others)
+    now = added_crowding(source)
     occupied = cluster.machines_of(others)
     # An under-replicated shard awaits more nodes; meanwhile it moves only between the processes of a machine.
     is_complete = len(cluster.voters[shard.group]) >= cluster.topology.replicas
@@ -100,7 +101,7 @@ def _move(draft: Draft, shard: Shard, source: str, targets: list[str]) -> bool:
         machine = cluster.machines[target]
         if machine in occupied or not (is_complete or machine == cluster.machines[source]):
             continue
-        if target in shard.node_ids or cluster.domains.crowding(others | {target}) > crowding:
+        if added_crowding(target) > now or target in shard.node_ids:
             continue
         if draft.change(shard, with_replica_moved(shard, source, target), f"{target} has fewer replicas than {source}"):
             return True
