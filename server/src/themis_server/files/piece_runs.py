@@ -22,7 +22,6 @@ from themis_server.errors import ThemisServerError
 from themis_server.files.messages import PieceRow
 from themis_server.gateway.edge_endpoints import with_normalized_ends
 from themis_server.gateway.entity_runs import ShardRun, write_runs
-from themis_server.metadata import schema_calls, schemas
 from themis_server.security.data_files import open_file
 from themis_server.security.data_keys import THROWAWAY, DataKeys
 from themis_server.storage.placement import placement_hashes
@@ -69,28 +68,44 @@ def write_piece(piece: Piece, table: TokenTable, prefix: str, workspace: Workspa
 
 
 def _creations(piece: Piece) -> dict[int, Write]:
-    schema = None if piece.schema is None else schemas.decode(piece.schema, 0)
-    if schema is not None:
-        schema.is_edge_schema = piece.has_edges
+    conformed = (lambda put: put) if piece.schema is None else _schema_step(piece, piece.schema)
     writes, seen = {}, set[str]()
     for at, (text, document) in enumerate(piece.rows()):
         try:
             key = key_of(text)
         except InvalidName:
             continue
-        put = Write(WriteOp.PUT, piece.collection, uuid_to_bytes(key.uuid), document, name=key.name)
-        if key.uuid not in seen and (valid := _validated(put, piece, schema)) is not None:
-            writes[at] = with_normalized_ends(valid)
+        if key.uuid not in seen and _is_storable(document, piece):
+            put = conformed(Write(WriteOp.PUT, piece.collection, uuid_to_bytes(key.uuid), document, name=key.name))
+            if put is not None:
+                writes[at] = with_normalized_ends(put)
         seen.add(key.uuid)
     return writes
 
 
-def _validated(put: Write, piece: Piece, schema: schemas.Schema | None) -> Write | None:
-    if len(put.document) > piece.bytes_max:
-        return None
-    work = partial(schema_calls.prepare_put, write=put, now_ms=piece.now_ms, bytes_max=piece.bytes_max)
+def _is_storable(document: bytes, piece: Piece) -> bool:
+    if len(document) > piece.bytes_max:
+        return False
     try:
-        piece.check_document(put.document)
-        return put if schema is None else schema_calls.call_inline(schema, put.document, work)
-    except (ThemisServerError, schema_calls.InlineCostError):  # bulk workers are shared, and have no time limit
-        return None
+        piece.check_document(document)
+    except ThemisServerError:
+        return False
+    return True
+
+
+def _schema_step(piece: Piece, encoded: bytes) -> Callable[[Write], Write | None]:
+    """Return the function that gives a put its defaults, or returns None if it may not be valid."""
+    # These import the query compiler, which takes a worker half a second. Most pieces have no schema.
+    from themis_server.metadata import schema_calls, schemas
+
+    schema = schemas.decode(encoded, 0)
+    schema.is_edge_schema = piece.has_edges
+
+    def conformed(put: Write) -> Write | None:
+        work = partial(schema_calls.prepare_put, write=put, now_ms=piece.now_ms, bytes_max=piece.bytes_max)
+        try:
+            return schema_calls.call_inline(schema, put.document, work)
+        except (ThemisServerError, schema_calls.InlineCostError):  # bulk workers are shared, and have no time limit
+            return None
+
+    return conformed

@@ -39,7 +39,7 @@ from themis_server.schema.generated import (
     with_additions,
     with_values,
 )
-from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_parts, row_key
+from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
@@ -379,14 +379,14 @@ class Schema:
             raise TooLarge
         return PreparedPatch(document, violations, is_document=True)
 
-    def violations(self, parsed: Mapping[str, Any], uuid: str) -> list[Violation]:
-        """Return up to `VIOLATIONS_MAX` violations of a document with the given lowercase UUID."""
+    def violations(self, parsed: Mapping[str, Any], uuid: str, name: str = "") -> list[Violation]:
+        """Return up to `VIOLATIONS_MAX` violations of a document with a lowercase UUID. Its name saves a hash."""
         found = list(islice(self._shape.violations(parsed), VIOLATIONS_MAX))
         if len(found) == VIOLATIONS_MAX:
             return found
         found += self._check_violations(parsed)
         if self.primary_key:
-            found += self._key_violations(parsed, uuid, {violation.pointer for violation in found})
+            found += self._key_violations(parsed, uuid, {violation.pointer for violation in found}, name)
         return found[:VIOLATIONS_MAX]
 
     def violations_by_kind(self, parsed: Mapping[str, Any], uuid: str) -> tuple[list[Violation], ...]:
@@ -405,13 +405,15 @@ class Schema:
         """Whether a stored document has no violations."""
         return not self.violations(orjson.loads(document), uuid)
 
-    def _key_violations(self, document: Mapping[str, Any], uuid: str, known: set[str]) -> list[Violation]:
+    def _key_violations(
+        self, document: Mapping[str, Any], uuid: str, known: set[str], name: str = ""
+    ) -> list[Violation]:
         try:
-            key = row_key(document, self.primary_key)
+            text = key_text(document, self.primary_key)
         except InvalidPrimaryKey as error:
             pointer = f"/{error.column}"
             return [] if pointer in known else [Violation(error.column, pointer, PRIMARY_KEY, str(error))]
-        if key.uuid == uuid:
+        if (name and text == name) or (key := key_of_text(text)).uuid == uuid:
             return []
         column = self.primary_key[0]
         expected = key.name or key.uuid

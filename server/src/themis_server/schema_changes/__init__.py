@@ -12,6 +12,7 @@ Every step can be repeated, on any node. Must not know: HTTP. The reasons are in
     records      the transactions that begin, cancel and end a change
     builds       builds the staged indexes
     validation   finds the documents that violate staged constraints
+    screening    sorts out the valid ones cheaply
     publication  the transaction that publishes a change
     backfill     then gives documents the defaults that they need
     steps        takes a change to its next state

@@ -30,6 +30,7 @@ from themis_server.metadata.schema_changes import (
 )
 from themis_server.metadata.staged_schemas import Row, judge
 from themis_server.schema_changes.concurrency import map_concurrently
+from themis_server.schema_changes.screening import doubtful
 from themis_server.shard.read_guard import STRONG
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
@@ -159,7 +160,8 @@ class Validation:
         bytes_max, backfilled = self._gateway.writes.commands.limits.document_bytes_max, dict[bytes, bytes]()
         verdict_of = partial(judge, self._change.namespace, staged, numbers=numbering.numbers, bytes_max=bytes_max)
         rules = None if collection is None or staged.backfill is None else BackfillRules(collection, staged)
-        for uuid, stored in rows:
+        # A backfill needs the numbers of the valid documents too.
+        for uuid, stored in await doubtful(staged.schema, rows) if staged.backfill is None else rows:
             document = values.document_of(stored)
             findings, filled = await verdict_of(Row(document, uuid_from_bytes(uuid), values.name_of(stored)))
             numbering.add((uuid, stored), is_backfilled=filled is not None)
