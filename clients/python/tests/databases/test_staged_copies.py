@@ -12,6 +12,7 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, requests_of, stored
 from themis import ForeignKeyViolation, ThemisClient, UniqueViolation
+from themis.databases import target
 from themis.databases.target import Target
 from themis.databases.transfer import Transfer
 from themis.errors import api_error
@@ -142,6 +143,15 @@ def test_a_table_takes_at_most_two_catalog_changes(copy: Copy, db: ThemisClient)
     assert 0 < entries() - before <= 2 * tables
     assert all(one.startswith("default") for one in omitted(said))
     assert (db.get_schema("t9").state, {index.state for index in db.list_indexes("t9")}) == ("valid", {"ready"})
+
+
+def test_a_long_comparison_keeps_the_change_alive(
+    copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(target, "_KEEP_ALIVE_S", 0)
+    before = requests_of(db, "putByKey") + requests_of(db, "putEntity")
+    copy(cycle("new"))
+    assert (requests_of(db, "putByKey") + requests_of(db, "putEntity") - before, ages(db)) == (2, ["new", "new"])
 
 
 def large(rows: int) -> str:

@@ -133,9 +133,10 @@ def _import_in_place(source: str, options: argparse.Namespace, importer: FileImp
 def _finish(
     client: ThemisClient, database: SourceDatabase, target: Target | StepwiseTarget, transfers: dict[str, Transfer]
 ) -> None:
+    keep_alive = target.keep_alive if isinstance(target, Target) else lambda: None
     # The comparison comes first, since a TTL index deletes rows.
     for name, transfer in transfers.items():
-        transfer.compare(client, target.collections[name])
+        transfer.compare(client, target.collections[name], keep_alive)
     target.publish()
     _print_differences(database)
     if transfers:

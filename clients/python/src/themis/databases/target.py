@@ -6,13 +6,16 @@ once. Its label names the source, which is how the next run finds what a killed 
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
-from typing import Final
+from contextlib import suppress
+from typing import Final, cast
+from uuid import uuid4
 
 import msgspec
 
-from themis import ApiError, ErrorCode, ThemisClient, ThemisError
-from themis._generated.models import Collection, CollectionChange, ConstraintViolation, GraphCreate, SchemaChange
+from themis import AlreadyExists, ApiError, ErrorCode, NamespaceNotFound, ThemisClient, ThemisError
+from themis._generated.models import Collection, CollectionChange, ConstraintViolation, GraphCreate, Model, SchemaChange
 from themis.databases.existing import ExistingCollections, raise_sequences
 from themis.databases.source import SourceDatabase
 from themis.databases.stepwise import StepwiseTarget
@@ -24,6 +27,7 @@ from themis.schema.validation import Report
 
 __all__ = ["Target"]
 
+_KEEP_ALIVE_S: Final = 600.0
 _TOO_LARGE: Final = (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.BODY_TOO_LARGE)
 
 
@@ -40,6 +44,7 @@ class Target:
         self._stepwise = StepwiseTarget(client, database, report, replaces=replaces)
         self._label = f"themis import of {self._existing.source}"
         self._change: SchemaChange | None = None
+        self._kept_alive_s = time.monotonic()
         self.collections: dict[str, Collection] = {}
 
     @property
@@ -58,11 +63,24 @@ class Target:
                 self._report("Starting over: dropped the collections of an incomplete copy.")
         self.replaced()
         self._stepwise.drop_leftovers()
-        self._change = self._start()
+        try:
+            self._change = self._start()
+        except NamespaceNotFound:
+            with suppress(AlreadyExists):  # created concurrently
+                self._client.create_namespace(self._client.namespace)
+            self._change = self._start()
         if self._change is None:
             self.collections = self._stepwise.stage()
         else:
             self.collections = {one.collection: self._client.get_collection(one.name) for one in self._change.staging}
+
+    def keep_alive(self) -> None:
+        """Write a row and delete it, now and then: the server cancels a change that has had no write for an hour."""
+        if self._change is not None and time.monotonic() - self._kept_alive_s >= _KEEP_ALIVE_S:
+            self._kept_alive_s, staging, key = time.monotonic(), next(iter(self.collections.values())), str(uuid4())
+            rows = self._client.collection(staging.name, model=cast(Model, staging.model))
+            rows.put(key, {})
+            rows.delete(key)
 
     def publish(self) -> None:
         """Add the definitions, and give the collections their names. Raises FileError if nothing was changed."""

@@ -58,12 +58,18 @@ class Transfer:
         writer = BatchWriter(
             client, table.definition.model, collection.name, "replace", Constraints(), collection.created_at
         )
-        progress = Progress(table.name, (lambda: self._read / count) if count else None)
+        stored = 0
+        progress = Progress(table.name, (lambda: stored / count) if count else None)
+
+        def report(counts: ImportCounts) -> None:
+            nonlocal stored
+            progress(stored := counts.total())
+
         loader = PieceLoader(
             partial(load_entities, client, collection.name) if as_runs else lambda rows: range(len(rows)),
             writer,
             lambda row: reject(self._withdraw(row, withdrawn)),
-            lambda counts: progress(counts.total()),
+            report,
             overlaps=True,
             decode=_decode_members,
         )
@@ -79,13 +85,18 @@ class Transfer:
         """Read the rows without storing them. Returns whether all could be read."""
         return not sum(len(batch.rejects) for batch in self._batches())
 
-    def compare(self, client: ThemisClient, collection: Collection) -> None:
+    def compare(self, client: ThemisClient, collection: Collection, between_pages: Callable[[], None]) -> None:
         """Raise FileError unless the collection has exactly the rows."""
         name, count = self._table.name, self._table.count
         if count not in (None, self._read):
             raise FileError(f"{name}: the source counts {count:,} rows, but returned {self._read:,}. Check the source.")
         progress = Progress(f"{name}, comparing", None)
-        stored = stored_digest(client, collection.name, progress)
+
+        def report(rows: int) -> None:
+            progress(rows)
+            between_pages()
+
+        stored = stored_digest(client, collection.name, report)
         progress.end()
         if stored != self.digest:
             raise FileError(

@@ -86,6 +86,7 @@ class PieceLoader:
         """Store all rows after the checkpoint. Returns the counts for the whole source."""
         done, counted = (0, list[int]()) if self.checkpoint is None else self.checkpoint.read()
         counts = ImportCounts(*counted)
+        self.report(counts)
         with self._storing(counts) as store:
             for piece in self._pieces(batch for batch in batches if batch.last_row > done):
                 store(piece)
