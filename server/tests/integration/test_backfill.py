@@ -115,6 +115,20 @@ def test_defaults_count_against_the_quota_before_they_are_published(db: ThemisCl
     assert "stored_bytes" in str(outcome.error)
 
 
+def test_a_refused_backfill_is_reported_and_can_be_repeated(db: ThemisClient) -> None:
+    db.collection("users").put_many({"ann": {}, "bob": {}})
+    db.collection("_sequences").put("s", {"value": 2**53 - 1})
+
+    (violation,) = change(db, numbered()).violations
+    assert sorted(violation.keys) == ["ann", "bob"]
+    wait_for(lambda: db.get_schema("users").state == "violated", "the validation")
+
+    db.collection("_sequences").put("s", {"value": 0})
+    assert change(db, numbered()).violations == []
+    assert sorted(db.query("FOR u IN users RETURN u.code")) == [1, 2]
+    assert (db.get_schema("users").state, db.verify_index("users", "code").sound) == ("valid", True)
+
+
 def test_a_live_unique_index_is_not_violated_by_a_default(db: ThemisClient) -> None:
     db.collection("users").put_many({"ann": {}, "bob": {"code": 7}})
     db.create_index("users", ["code"], name="code", unique=True)
