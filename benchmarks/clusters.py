@@ -175,6 +175,7 @@ def running(
         ServerError: The cluster failed to form.
     """
     plan = forming.Plan(
+        defaults="0.7",
         directory=directory,
         nodes=count,
         base_port=ports.block(),

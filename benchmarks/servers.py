@@ -92,7 +92,7 @@ def running(
             stderr=subprocess.STDOUT,
             start_new_session=True,
             cwd=cwd,
-            env=inherited,
+            env={**inherited, "THEMIS_DEFAULTS": "0.7"},  # earlier releases ignore it, whereas they would refuse a flag
         )
     try:
         while not ready(port):

@@ -5403,6 +5403,28 @@ paths:
               examples:
                 set:
                   value: {replicas: 3, epoch: 58}
+  /api/admin/upgrade/finalize:
+    post:
+      operationId: adminFinalizeUpgrade
+      tags: [Administration]
+      summary: Finalize an upgrade.
+      description: |
+        Enables the features of the release that all nodes run. Afterwards no node can return to the previous release. It is
+        needed only if `cluster.auto_finalize` is off, and fails with `not_ready` while a node runs an older release.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $topology_write]
+      responses:
+        '200':
+          description: The upgrade is finalized, or was already.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/UpgradeFinalized'}
+              examples:
+                finalized:
+                  value: {release: '0.7', epoch: 58}
   /api/admin/encryption:
     get:
       operationId: adminEncryptionStatus
@@ -9779,6 +9801,10 @@ components:
         checking_constraints:
           type: boolean
           description: True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing.
+        recommendations:
+          type: array
+          description: What the cluster would gain by the setting `defaults`, or by finalizing an upgrade; missing if nothing.
+          items: {type: string, description: One sentence.}
         failure_domains:
           type: array
           description: What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7.
@@ -10172,6 +10198,13 @@ components:
       properties:
         replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
         epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
+    UpgradeFinalized:
+      type: object
+      description: The release of a cluster.
+      required: [release, epoch]
+      properties:
+        release: {type: string, description: 'The release whose features are enabled, as MAJOR.MINOR.'}
+        epoch: {description: The epoch of the topology., $ref: '#/components/schemas/Epoch'}
     UserName:
       type: string
       description: The name of a user, which may be an e-mail address. Case-sensitive.

@@ -59,7 +59,6 @@ def run(bench: Bench) -> list[Figure]:
         bench.scratch / "cluster",
         program=program,
         limits__connections_per_address_max=per_address,
-        limits__waiting_requests_max="128",
     ) as cluster:
         busy, quiet = _tenant(bench, cluster, _BUSY), _tenant(bench, cluster, _QUIET)
         terms = clusters.terms(cluster.state)

@@ -1,7 +1,7 @@
 # Three nodes in containers on one machine, for evaluation. Tests run these commands and settings, but not in containers.
 #
 #   ./themis package server encryption python
-#   docker compose -f deploy/compose/compose.yml up --build
+#   THEMIS_DEFAULTS=0.7 docker compose -f deploy/compose/compose.yml up --build
 #   docker compose -f deploy/compose/compose.yml run --rm admin status
 #
 # The nodes serve HTTPS and require a client certificate. No port is published to the host.
@@ -22,6 +22,8 @@ x-tool: &tool
   healthcheck: {disable: true}
 
 x-settings: &settings
+  # Taken from the shell. The volumes keep the value of their first start.
+  THEMIS_DEFAULTS:
   THEMIS_NODE_CLUSTER: compose
   THEMIS_NODE_DATA_DIR: /var/lib/themis/data
   THEMIS_CLUSTER_SEEDS: node-1:9080,node-2:9080,node-3:9080

@@ -71,7 +71,12 @@ def run(events: Sequence[Event], rate_per_s: float, out: Path, *, may_skip: bool
 def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[FaultContext]:
     with tempfile.TemporaryDirectory(prefix="soak-", dir=tree.CACHE) as scratch, Undo() as undo:
         plan = forming.Plan(
-            directory=Path(scratch), base_port=ports.block(), hosts="each", program=program, encrypted=False
+            defaults="0.7",
+            directory=Path(scratch),
+            base_port=ports.block(),
+            hosts="each",
+            program=program,
+            encrypted=False,
         )
         cluster = Cluster(forming.form(plan, print), undo, disposable=True)
         context = FaultContext(cluster, undo, random.Random())

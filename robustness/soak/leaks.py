@@ -86,7 +86,13 @@ def _run(scratch: Path, rate_per_s: float, out: Path, report: SoakReport) -> Non
     create_key_file(key)
     settings = _SETTINGS | {"backup.destination": str(backups), "backup.key_file": str(key)}
     plan = forming.Plan(
-        directory=scratch / "cluster", nodes=5, shards=5, base_port=ports.block(), encrypted=True, settings=settings
+        defaults="0.7",
+        directory=scratch / "cluster",
+        nodes=5,
+        shards=5,
+        base_port=ports.block(),
+        encrypted=True,
+        settings=settings,
     )
     with Undo() as undo:
         state = forming.form(plan, print)

@@ -65,7 +65,12 @@ def running(
     with log.open("wb") as output:
         # A separate session, so that Ctrl-C reaches only the demo, which stops the node cleanly.
         process = subprocess.Popen(
-            command, stdout=output, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, start_new_session=True
+            command,
+            env={**os.environ, "THEMIS_INITIAL_DEFAULTS": "0.7"},
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            stdin=subprocess.DEVNULL,
+            start_new_session=True,
         )
     try:
         _wait_until_ready(process, port, data, log)

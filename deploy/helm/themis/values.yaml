@@ -13,6 +13,9 @@ nodes: 3
 # Server processes in each pod.
 processes: 1
 
+# The server setting `defaults`. Set it to "0.7" for a new cluster. It is empty so that an upgrade changes no behavior.
+defaults: ""
+
 # Whether `helm install` founds the cluster. An upgrade never does.
 init: true
 # It must match `themis-admin certs ca --cluster`.

@@ -194,6 +194,32 @@ def test_a_node_alone_is_upgraded_by_one_start_and_goes_back_with_what_it_kept(t
         assert cluster.put(node, urn(3), {"n": 3}).status_code == 201
 
 
+@pytest.mark.full
+@pytest.mark.usefixtures("plaintext_nodes")
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_with_the_defaults_all_nodes_go_back_until_it_is_finalized(tmp_path: Path, before: str, nodes: int) -> None:
+    with Cluster.formed(
+        tmp_path / "cluster", nodes=nodes, replicas=nodes, shards=2, program=before, defaults="0.7"
+    ) as cluster:
+        first, written = cluster.nodes[0], 0
+        for program in ("", before, ""):
+            for node in cluster.nodes:
+                restart_as(cluster, node, program)
+                written += 1
+                assert cluster.put(node, urn(written), {"n": written}).status_code == 201
+            assert ("upgrade finalize" in cluster.admin("status").stdout) == (program == "")
+        assert not list(Path(first.data).glob("before-*"))
+
+        assert f"release {MAJOR}.{MINOR}" in cluster.admin("upgrade", "finalize", node=first).stdout
+
+        assert "advice" not in cluster.admin("status", node=first).stdout
+        assert [cluster.get(first, urn(n + 1)).json()["n"] for n in range(written)] == list(range(1, written + 1))
+        cluster.stop(first)
+        cluster.install(first, before)
+        with pytest.raises(ClusterError, match="cannot be downgraded"):
+            cluster.start(first)
+
+
 def _leads(cluster: Cluster, node: NodeState) -> int:
     return list(cluster.leaders().values()).count(node.id)
 

@@ -411,6 +411,7 @@ _CLUSTER = [
         lambda stage: call({"source": stage.node_id(), "target": "nobody"}, shard_id="shard_001"),
     ),
     Case("adminReplaceReplica", "shard_not_found", lambda stage: call({"source": "node-1"}, shard_id="shard_999")),
+    Case("adminFinalizeUpgrade", 200, lambda stage: call()),
     Case("adminSetReplicas", 200, lambda stage: call({"replicas": 3})),
     Case("adminJoinTokens", 200, lambda stage: call()),
     Case("adminRotateKey", 200, lambda stage: call({"kind": "data", "node_id": stage.node_id()})),

@@ -24,6 +24,7 @@ import yaml
 from server.tests.process import SERVER, wait_for
 from themis_server.config import Limits
 from themis_server.portability import interface_addresses
+from themis_server.storage.directory import read_identity
 from tools import ports
 
 DEPLOY = Path(__file__).parents[3] / "deploy"
@@ -125,7 +126,7 @@ def test_the_service_starts_without_any_settings_and_tells_systemd_how_it_is(tmp
             assert [systemd.recv(100) for _ in range(2)] == [b"READY=1", b"WATCHDOG=1"]
         assert systemd.recv(100) == b"STOPPING=1"
 
-    assert (place.at(HOME) / "data").is_dir()
+    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
 
 
 def test_the_addresses_for_a_certificate_are_found_without_a_netlink_socket(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -169,7 +170,7 @@ def test_the_image_starts_without_any_settings_and_is_well(tmp_path: Path) -> No
 
     assert ended.returncode == 1
     assert "no response from 127.0.0.1" in ended.stderr
-    assert (place.at(HOME) / "data").is_dir()
+    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
     assert float(assigned(made["ENV"])["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) * 1.5 < 10  # what an engine waits
 
 
@@ -177,6 +178,7 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
     services: dict[str, Any] = yaml.safe_load((DEPLOY / "compose" / "compose.yml").read_text())["services"]
     node, made = services["node-1"], image()
     variables = assigned(made["ENV"]) | {name: str(value) for name, value in node["environment"].items()}
+    variables["THEMIS_DEFAULTS"] = "0.7"  # from the shell
     peer_port = ports.single()
     variables |= {"THEMIS_PEER_PORT": str(peer_port), "THEMIS_CLUSTER_SEEDS": f"127.0.0.1:{peer_port}"}
     variables |= {"THEMIS_PEER_HOST": "127.0.0.1", "THEMIS_HTTP_HOST": "127.0.0.1"}

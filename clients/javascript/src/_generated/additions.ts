@@ -65,8 +65,8 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule",
-    "getReady?caught_up", "getSchemaChange", "listDownsamplingRules", "listSchemaChanges",
-    "loadEntities", "search", "startSchemaChange",
+    "adminFinalizeUpgrade", "commitSchemaChange", "createDownsamplingRule",
+    "dropDownsamplingRule", "getReady?caught_up", "getSchemaChange", "listDownsamplingRules",
+    "listSchemaChanges", "loadEntities", "search", "startSchemaChange",
   ],
 };

@@ -4296,6 +4296,12 @@ export interface ClusterStatus {
   readonly checking_constraints?: boolean;
 
   /**
+   * What the cluster would gain by the setting `defaults`, or by finalizing an
+   * upgrade; missing if nothing.
+   */
+  readonly recommendations?: readonly string[];
+
+  /**
    * What the loss of each datacenter and each rack with data nodes would stop;
    * missing before 0.7.
    */
@@ -4907,6 +4913,15 @@ export interface ReplicasSet {
   readonly replicas: number;
 
   /** The epoch of the topology that names this owner. */
+  readonly epoch: number;
+}
+
+/** The release of a cluster. */
+export interface UpgradeFinalized {
+  /** The release whose features are enabled, as MAJOR.MINOR. */
+  readonly release: string;
+
+  /** The epoch of the topology. */
   readonly epoch: number;
 }
 

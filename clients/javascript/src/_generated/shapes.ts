@@ -1035,6 +1035,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   unreachable: optional(list(isUnreachableNode)),
   shards_without_keys: optional(list(text)),
   checking_constraints: optional(flag),
+  recommendations: optional(list(text)),
   failure_domains: optional(list(isFailureDomain)),
 });
 

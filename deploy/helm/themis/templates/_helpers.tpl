@@ -89,6 +89,9 @@ backup.destination: {{ .Values.backup.s3 | default "/var/backups/themis" | quote
 {{- define "themis.settings" -}}
 {{- $fixed := include "themis.fixedSettings" . | fromYaml }}
 {{- $settings := dict "http.host" "0.0.0.0" "peer.host" "0.0.0.0" "node.rack" "zone-$(ZONE)" "limits.drain_timeout_s" 20 "limits.waiting_requests_max" 128 }}
+{{- with .Values.defaults }}
+{{- $_ := set $settings "defaults" (toString .) }}
+{{- end }}
 {{- range $section, $values := .Values.settings }}
 {{- range $key, $value := $values }}
 {{- $name := printf "%s.%s" $section $key }}

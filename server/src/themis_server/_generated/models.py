@@ -297,6 +297,7 @@ __all__ = [
     "UnencryptedFile",
     "UnreachableNode",
     "UnusedIndex",
+    "UpgradeFinalized",
     "User",
     "UserCreate",
     "UserList",
@@ -3905,6 +3906,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     checking_constraints: bool | None = None
     """True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing."""
 
+    recommendations: list[str] | None = None
+    """What the cluster would gain by the setting `defaults`, or by finalizing an upgrade; missing if nothing."""
+
     failure_domains: list[FailureDomain] | None = None
     """What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7."""
 
@@ -4522,6 +4526,16 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     epoch: int
     """The epoch of the topology that names this owner."""
+
+
+class UpgradeFinalized(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The release of a cluster."""
+
+    release: str
+    """The release whose features are enabled, as MAJOR.MINOR."""
+
+    epoch: int
+    """The epoch of the topology."""
 
 
 class UserRemoved(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple, Protocol
 import msgspec
 
 from themis_server._generated.placement import shard_name
+from themis_server.admin import upgrade
 from themis_server.admin.node_status import (
     STATUS,
     TRANSFER,
@@ -96,6 +97,7 @@ class ClusterState(NamedTuple):
     losses: dict[Domain, list[str]]
     """For each rack and datacenter, the groups that would have no majority without it."""
     is_checking_constraints: bool = False
+    recommendations: tuple[str, ...] = ()
 
 
 class ClusterOperations:
@@ -190,6 +192,7 @@ class ClusterOperations:
             unreachable=self._unreachable(statuses),
             losses=domains.losses(voters, down),
             is_checking_constraints=is_checking,
+            recommendations=tuple(upgrade.recommendations(topology, filter(None, map(standing.report, nodes)))),
         )
 
     async def nodes(self) -> list[NodeState]:
@@ -278,6 +281,10 @@ class ClusterOperations:
     async def set_replicas(self, replicas: int) -> Topology:
         """Set the replication factor: the number of voters per shard."""
         return await self._changes.change(lambda topology: transitions.set_replicas(topology, replicas))
+
+    async def finalize_upgrade(self) -> Topology:
+        """Enable the features of the release that all nodes run, which rules out a rollback."""
+        return await self._changes.change(upgrade.finalize)
 
     async def replace_replica(self, shard_id: str, source: str, target: str | None, *, force: bool = False) -> Shard:
         """Move a replica to `target`, or to the best node if it is None; return the updated shard.

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import argparse
 import os
+from functools import partial
 
 from themis_server.cli import systemd
 from themis_server.config import Config, ConfigError, LoadedConfig, load_with_origins
+from themis_server.config.defaults import DEFAULTS, inherited
 from themis_server.config.processes import process_settings, stored_processes
 from themis_server.portability import machine_memory_bytes
 
@@ -57,8 +59,9 @@ def overrides_of(arguments: argparse.Namespace) -> dict[str, str]:
 def _load(arguments: argparse.Namespace, process: int | None) -> LoadedConfig:
     file, overrides = arguments.config or systemd.configuration_file(), overrides_of(arguments)
     machine_bytes = machine_memory_bytes()
-    loaded = load_with_origins(file, os.environ, overrides, machine_bytes=machine_bytes)
-    if process is None:
-        return loaded
-    overrides |= process_settings(loaded.config, process, machine_bytes)
-    return load_with_origins(file, os.environ, overrides, machine_bytes=machine_bytes)
+    load = partial(load_with_origins, file, os.environ, machine_bytes=machine_bytes)
+    loaded = load(overrides)
+    if DEFAULTS.name not in loaded.origins and (defaults := inherited(loaded.config, os.environ)):
+        load = partial(load, inherited_defaults=defaults)
+        loaded = load(overrides)
+    return loaded if process is None else load(overrides | process_settings(loaded.config, process, machine_bytes))

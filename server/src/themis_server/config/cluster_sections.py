@@ -166,6 +166,15 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = False
+    auto_finalize: Annotated[
+        bool,
+        Meta(
+            description=(
+                "Finalize an upgrade as soon as all nodes run the new release. Otherwise its features wait for "
+                "`themis-admin upgrade finalize`, and until then every node can return to the previous release."
+            )
+        ),
+    ] = True
     hedge_reads: Annotated[
         bool,
         Meta(description="Send a bounded or eventual read to a second replica when the first is unusually slow."),

@@ -15,6 +15,7 @@ import msgspec
 from msgspec import Struct
 
 from themis_server.config.checks import check
+from themis_server.config.defaults import DEFAULTS, INITIAL_VARIABLE, RECOMMENDATIONS, RECOMMENDED
 from themis_server.config.errors import ConfigError
 from themis_server.config.kubernetes import service_of
 from themis_server.config.memory import BUDGET, REFERENCE_MACHINE_BYTES, check_memory, divide
@@ -25,7 +26,8 @@ from themis_server.config.values import InvalidValueError, from_text, validate
 
 __all__ = ["LoadedConfig", "load", "load_with_origins"]
 
-_VARIABLES: Final = {setting.variable: setting for setting in SETTINGS.values()}
+_KNOWN: Final = {DEFAULTS.name: DEFAULTS, **SETTINGS}
+_VARIABLES: Final = {setting.variable: setting for setting in _KNOWN.values()}
 _SECTION_NAMES: Final = tuple(section.name for section in SECTIONS)
 
 
@@ -80,20 +82,36 @@ def load_with_origins(
     overrides: Mapping[str, str],
     *,
     machine_bytes: int = REFERENCE_MACHINE_BYTES,
+    inherited_defaults: tuple[str, str] | None = None,
 ) -> LoadedConfig:
-    """Like `load`, but also return the origin of each value. The default memory budget follows `machine_bytes`."""
+    """Like `load`, but also return the origin of each value.
+
+    The default memory budget follows `machine_bytes`. `inherited_defaults` is a value of `defaults` with its origin,
+    which any source overrides.
+    """
     collector = _Collector()
+    if inherited_defaults is not None:
+        collector.add(DEFAULTS, *inherited_defaults, text=True)
     if file is not None:
         _read_file(file, collector)
     _read_environment(env, collector)
     _read_overrides(overrides, collector)
     if collector.problems:
         raise ConfigError(collector.problems)
+    _select_defaults(collector)
     _divide_memory(collector, machine_bytes)
     config = _assemble(collector.values)
     if problems := check(config):
         raise ConfigError(problems)
     return LoadedConfig(config, collector.origins, tuple(collector.notes))
+
+
+def _select_defaults(collector: _Collector) -> None:
+    if collector.values.get(DEFAULTS.name) != RECOMMENDED:
+        return
+    for name, recommendation in RECOMMENDATIONS.items():
+        if name not in collector.values:
+            collector.values[name], collector.origins[name] = recommendation.value, f'defaults = "{RECOMMENDED}"'
 
 
 def _divide_memory(collector: _Collector, machine_bytes: int) -> None:
@@ -108,16 +126,18 @@ def _divide_memory(collector: _Collector, machine_bytes: int) -> None:
 
 def _assemble(values: Mapping[str, Value]) -> Config:
     sections: dict[str, dict[str, Value]] = {name: {} for name in _SECTION_NAMES}
-    for name, value in values.items():
+    for name in values.keys() - {DEFAULTS.name}:
         section, _, key = name.partition(".")
-        sections[section][key] = value
-    return msgspec.convert(sections, Config)
+        sections[section][key] = values[name]
+    return msgspec.convert({DEFAULTS.name: values.get(DEFAULTS.name, DEFAULTS.default), **sections}, Config)
 
 
 def _read_file(file: Path, collector: _Collector) -> None:
     tables, lines = read_toml(file)
     for section, table in tables.items():
-        if section not in _SECTION_NAMES:
+        if section == DEFAULTS.name:
+            collector.add(DEFAULTS, str(table) if isinstance(table, float) else table, lines.locate(section))
+        elif section not in _SECTION_NAMES:
             known = isinstance(table, dict)
             hint = _nearest_section(section) if known else _nearest_setting(section)
             collector.reject(
@@ -133,7 +153,9 @@ def _read_table(section: str, table: dict[str, Any], lines: LineFinder, collecto
     for key, raw in table.items():
         name = f"{section}.{key}"
         setting = SETTINGS.get(name)
-        if setting is None:
+        if key == DEFAULTS.name:
+            collector.reject(name, lines.locate(section, key), "defaults must come before the first section")
+        elif setting is None:
             hint = _nearest_setting(key, section)
             collector.reject(name, lines.locate(section, key), f"there is no such setting{hint}")
         else:
@@ -142,7 +164,7 @@ def _read_table(section: str, table: dict[str, Any], lines: LineFinder, collecto
 
 def _read_environment(env: Mapping[str, str], collector: _Collector) -> None:
     for variable, text in env.items():
-        if not variable.startswith("THEMIS_"):
+        if not variable.startswith("THEMIS_") or variable == INITIAL_VARIABLE:
             continue
         setting, service = _VARIABLES.get(variable), service_of(variable, text)
         if setting is not None and service is not None:
@@ -172,7 +194,7 @@ def _check_unknown_variable(variable: str, collector: _Collector) -> None:
 
 def _read_overrides(overrides: Mapping[str, str], collector: _Collector) -> None:
     for name, text in overrides.items():
-        setting = SETTINGS.get(name)
+        setting = _KNOWN.get(name)
         if setting is None:
             section, _, key = name.rpartition(".")
             collector.reject(name, "command line", f"there is no such setting{_nearest_setting(key, section)}")
@@ -198,4 +220,4 @@ def _candidates(key: str, section: str) -> Iterator[str]:
     yield from (f"{section}.{near}" for near in difflib.get_close_matches(key, here, n=1, cutoff=0.5))
     keys = {setting.key: name for name, setting in SETTINGS.items()}
     yield from (keys[near] for near in difflib.get_close_matches(key, keys, n=1, cutoff=0.6))
-    yield from difflib.get_close_matches(f"{section}.{key}", SETTINGS, n=1, cutoff=0.6)
+    yield from difflib.get_close_matches(f"{section}.{key}", _KNOWN, n=1, cutoff=0.6)

@@ -8,14 +8,16 @@ from typing import Final
 
 from msgspec import Struct
 
+from themis_server.config.defaults import DEFAULTS, INITIAL_VARIABLE, RECOMMENDATIONS, RECOMMENDED, RELEASED
 from themis_server.config.memory import SHARES
 from themis_server.config.sections import Config
-from themis_server.config.settings import SECTIONS, Section, Setting, Value
+from themis_server.config.settings import SECTIONS, SETTINGS, Section, Setting, Value
 
 __all__ = ["render_reference", "render_section", "render_toml"]
 
 _WIDTH: Final = 100
 _ESSENTIAL: Final = {
+    "defaults": f'Set it to `"{RECOMMENDED}"`, which includes overload protection (`limits.waiting_requests_max`).',
     "node.id": "Give each node its own name.",
     "node.cluster": "Use the cluster name that is in the certificates.",
     "node.data_dir": "Put it on a persistent disk.",
@@ -26,7 +28,6 @@ _ESSENTIAL: Final = {
     "cluster.seeds": "List the peer addresses of three nodes.",
     "cluster.secret_file": "Give all nodes the same secret.",
     "memory.budget_bytes": "Set it if the node shares its machine.",
-    "limits.waiting_requests_max": "Set it to 128, so that an overloaded node refuses the excess and stays fast.",
     "backup.destination": "Without it, the cluster takes no backups by itself.",
     "encryption.key_file": "Set it to encrypt the data at rest. Backups then need `backup.key_file`.",
 }
@@ -40,29 +41,36 @@ def render_toml(config: Config, origins: Mapping[str, str] | None = None) -> str
     """
     known = origins or {}
     parts = [render_section(section, getattr(config, section.name), known) for section in SECTIONS]
-    return "\n".join(parts)
+    return "\n".join([*_setting_lines(DEFAULTS, config.defaults, known.get(DEFAULTS.name)), "", *parts])
 
 
 def render_section(section: Section, values: Struct, origins: Mapping[str, str]) -> str:
     """Return one section, its settings commented; `values` is the section's Struct."""
     lines = [f"# {section.description}", f"[{section.name}]"]
     for setting in section.settings:
-        lines += ["", *textwrap.wrap(_description(setting), _WIDTH, initial_indent="# ", subsequent_indent="# ")]
-        value = getattr(values, setting.key)
-        if setting.secret:
-            lines.append(f"# {setting.key} = (hidden)")
-            continue
-        origin = origins.get(setting.name)
-        line = f"{setting.key} = {_toml(value)}" + (f"  # from {origin}" if origin else "")
-        if setting.name in SHARES:
-            # A file that starts from the defaults must not pin the size.
-            is_set = origin or value != setting.default
-            lines += [f"# Default: {SHARES[setting.name]}", line if is_set else f"# {line}"]
-        elif value != setting.default:
-            lines += [f"# Default: {_toml(setting.default)}", line]
-        else:
-            lines.append(line)
+        lines += ["", *_setting_lines(setting, getattr(values, setting.key), origins.get(setting.name))]
     return "\n".join(lines) + "\n"
+
+
+def _setting_lines(setting: Setting, value: Value, origin: str | None) -> list[str]:
+    lines = textwrap.wrap(_description(setting), _WIDTH, initial_indent="# ", subsequent_indent="# ")
+    if setting.secret:
+        return [*lines, f"# {setting.key} = (hidden)"]
+    line = f"{setting.key} = {_toml(value)}" + (f"  # from {origin}" if origin else "")
+    if setting.name in (*SHARES, *RECOMMENDATIONS, DEFAULTS.name):
+        # A file that starts from the defaults must not pin a value that follows another.
+        is_set = origin or value != setting.default
+        return [*lines, f"# Default: {_default(setting)}", line if is_set else f"# {line}"]
+    return [*lines, line] if value == setting.default else [*lines, f"# Default: {_default(setting)}", line]
+
+
+def _default(setting: Setting, quote: str = "") -> str:
+    if setting.name in SHARES:
+        return str(SHARES[setting.name])
+    text = f"{quote}{_toml(setting.default)}{quote}"
+    if (recommendation := RECOMMENDATIONS.get(setting.name)) is not None:
+        text += f', or {quote}{_toml(recommendation.value)}{quote} with {quote}defaults = "{RECOMMENDED}"{quote}'
+    return text
 
 
 def _description(setting: Setting) -> str:
@@ -102,6 +110,22 @@ def render_reference() -> str:
         "| setting | advice |",
         "|---|---|",
         *(f"| [`{name}`](#{name.replace('.', '')}) | {advice} |" for name, advice in _ESSENTIAL.items()),
+        "",
+        "## defaults",
+        "",
+        f"{DEFAULTS.description} In a file, it comes before the first section.",
+        "",
+        *_facts(DEFAULTS),
+        "",
+        f'| setting | `"{RELEASED}"` | `"{RECOMMENDED}"` | gives |',
+        "|---|---|---|---|",
+        *(
+            f"| [`{name}`](#{name.replace('.', '')}) | `{_toml(SETTINGS[name].default)}` | `{_toml(value)}` | {gain} |"
+            for name, (value, gain) in RECOMMENDATIONS.items()
+        ),
+        "",
+        f"`{INITIAL_VARIABLE}` gives the value only to a node that creates its directory and joins no cluster. The",
+        "systemd unit, the image and `connect` set it, so they do not change a node that they upgrade.",
     ]
     for section in SECTIONS:
         lines += ["", f"## [{section.name}]", "", section.description]
@@ -111,5 +135,5 @@ def render_reference() -> str:
 
 
 def _facts(setting: Setting) -> list[str]:
-    default = "(hidden)" if setting.secret else SHARES.get(setting.name, f"`{_toml(setting.default)}`")
+    default = "(hidden)" if setting.secret else _default(setting, "`")
     return [f"- Value: {setting.allowed}", f"- Default: {default}", f"- Variable: `{setting.variable}`"]

@@ -563,8 +563,9 @@ class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """The whole configuration of one node; every attribute is a section of the TOML file."""
+    """The whole configuration of one node; every attribute but `defaults` is a section of the TOML file."""
 
+    defaults: str = "0.6"
     node: Node = field(default_factory=Node)
     http: Http = field(default_factory=Http)
     limits: Limits = field(default_factory=Limits)

@@ -44,12 +44,12 @@ class Setting(Struct, frozen=True, kw_only=True):
     @property
     def name(self) -> str:
         """`section.key`, the name in messages and of `--set`."""
-        return f"{self.section}.{self.key}"
+        return f"{self.section}.{self.key}".removeprefix(".")
 
     @property
     def variable(self) -> str:
         """The environment variable that sets it."""
-        return f"THEMIS_{self.section}_{self.key}".upper()
+        return f"THEMIS_{self.name}".replace(".", "_").upper()
 
     @property
     def allowed(self) -> str:
@@ -83,6 +83,8 @@ def _describe_sections(config_type: type[Struct]) -> tuple[Section, ...]:
         raise TypeError(f"{config_type} is not a Struct")
     sections = []
     for section in info.fields:
+        if section.name == "defaults":  # the only setting outside a section; see `defaults`
+            continue
         if not isinstance(section.type, inspect.StructType):
             raise TypeError(f"{section.name} is not a section")
         settings = tuple(_describe_setting(section.name, item) for item in section.type.fields)

@@ -47,7 +47,7 @@ def require(feature: Feature, topology: Topology) -> None:
     older = [
         f"{node.node_id} runs {node.version}" for node in topology.nodes if not releases.at_least(node.version, release)
     ]
-    why = ", ".join(older) if older else "the last one has just restarted"
+    why = ", ".join(older) if older else "the upgrade is not finalized yet; see `themis-admin status`"
     raise not_ready(
         f"{what} can be used when all nodes have release {release}: {why}", retry_after_s=_UPGRADE_S if older else 1
     )

@@ -50,6 +50,7 @@ class PlacementController:
         clock: The monotonic clock.
         lease_s: How long an unresponsive controller keeps the role.
         transfer: Requests a leadership transfer; a failed one is retried by a later plan.
+        may_finalize: Returns whether to finalize an upgrade that all nodes have reached.
     """
 
     def __init__(
@@ -63,7 +64,9 @@ class PlacementController:
         clock: Clock,
         lease_s: float,
         transfer: Callable[[Transfer], Awaitable[None]],
+        may_finalize: Callable[[], bool] = lambda: True,
     ) -> None:
+        self._may_finalize = may_finalize
         self._store = store
         self._view = view
         self._topology_manager = topology_manager
@@ -170,7 +173,7 @@ class PlacementController:
 
     async def _plan(self) -> None:
         now_s = self._clock.monotonic_s()
-        if transitions.raise_release(self._view.current) is not self._view.current:
+        if transitions.raise_release(self._view.current) is not self._view.current and self._may_finalize():
             reached = await self._topology_manager.change(transitions.raise_release)
             _log.info("cluster.release.reached", release=reached.release, epoch=reached.epoch)
         plan = self._compute_plan(self._view.current, now_s)

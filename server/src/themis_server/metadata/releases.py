@@ -1,8 +1,8 @@
 """Version compatibility within a cluster, and the cluster-wide release that gates new formats. Pure.
 
 A release is `major.minor.patch`; patches of one minor release are equivalent. `Topology.release` is the newest
-`major.minor` that all nodes have run at the same time, and it never decreases. Once it is reached, that release's
-additions to log entries, state and metadata may be used, since nodes that cannot read them are no longer admitted.
+`major.minor` that all nodes have run at the same time, and it never decreases. Raising it finalizes an upgrade: that
+release's additions to log entries, state and metadata may be used, and nodes that cannot read them are refused.
 
 Nodes that run together must be on adjacent minor releases. This does not apply to data on disk: a cluster that was
 stopped completely can be restarted on any later release.

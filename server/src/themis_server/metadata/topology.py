@@ -230,6 +230,8 @@ class NodeReport(msgspec.Struct, frozen=True):
         in_force: For each unsettled group that is waiting for an unavailable new member, the raft ids of its active
             voters and learners.
         repaired_ms: When it last repaired damaged data, in Unix milliseconds; 0 if not since it started.
+        holds_upgrade: Whether its `cluster.auto_finalize` is off.
+        lacking: The settings that would change if it selected the recommended defaults.
     """
 
     node_id: str
@@ -245,6 +247,8 @@ class NodeReport(msgspec.Struct, frozen=True):
     full: bool = False
     in_force: dict[int, tuple[tuple[int, ...], tuple[int, ...]]] = {}
     repaired_ms: int = 0
+    holds_upgrade: bool = False
+    lacking: tuple[str, ...] = ()
 
 
 def initial(

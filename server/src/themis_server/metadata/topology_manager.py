@@ -74,6 +74,7 @@ async def load_or_create(
     cluster: str = "",
     embedded: bool = True,
     fence: Fence | None = None,
+    may_finalize: bool = True,
     timeout_s: float = _LOAD_TIMEOUT_S,
 ) -> Topology:
     """Return the topology with `node`'s entry updated; on an empty store, create a single-node cluster.
@@ -90,6 +91,7 @@ async def load_or_create(
         cluster: The random id of a new cluster.
         embedded: Whether the cluster uses the embedded metadata store.
         fence: Holds the last topology that this node saw.
+        may_finalize: Whether a single node finalizes its upgrade.
         timeout_s: How long to wait for the store.
 
     Raises:
@@ -108,7 +110,7 @@ async def load_or_create(
             if fence.seen is None:
                 await _create(store, fence, first)
             known = await change(store, fence, lambda known: transitions.enter(known, node))
-            if len(known.nodes) > 1:
+            if len(known.nodes) > 1 or not may_finalize:
                 return known
             return await change(store, fence, transitions.raise_release)  # there are no others to wait for
     except (ThemisServerError, TimeoutError) as error:

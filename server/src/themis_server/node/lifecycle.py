@@ -232,7 +232,8 @@ class Node:
         log = Log(self._stores.log)
         check_store_kind(config, self._fence.seen, log.groups())
         self._authorizer = PeerAuthorizer(config, self._stores.identity, self._fence.seen)
-        checkpoint_before_upgrade(self._stores, self._fence.seen)
+        if upgrade_gate.may_finalize(config, self._fence.seen):  # otherwise the node can go back with its data
+            checkpoint_before_upgrade(self._stores, self._fence.seen)
         if config.peer.enabled:
             self._port = PeerPort(config, self._authorizer)
             self._port.calls.start()
@@ -308,7 +309,13 @@ class Node:
         )
         self._replica_manager = ReplicaManager(thread, self._groups, config.node.id, self._replication.serve_replicas)
         self._reporter = NodeReporter(
-            self._stores, self._replication, self._replica_manager, self._health, self._group_stats, self._repair
+            config,
+            self._stores,
+            self._replication,
+            self._replica_manager,
+            self._health,
+            self._group_stats,
+            self._repair,
         )
         self._metadata = MetadataService(
             config,
@@ -381,6 +388,7 @@ class Node:
             cluster=secrets.token_hex(8),
             embedded=self._external is None,
             fence=self._fence,
+            may_finalize=upgrade_gate.may_finalize(config, self._fence.seen),
         )
         self._view.update(topology)
         if (why := self._membership.removal_reason()) is not None:

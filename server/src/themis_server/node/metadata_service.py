@@ -33,6 +33,7 @@ from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.catch_up import CatchUp
 from themis_server.node.removed_processes import mark_removed
 from themis_server.node.tasks import cancel_all, run_forever
+from themis_server.node.upgrade_gate import may_finalize
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.replication.thread import DriverThread
@@ -113,6 +114,7 @@ class MetadataService:
             clock,
             lease_s,
             callbacks.transfer,
+            lambda: may_finalize(config, view.current, self.nodes.reports.values()),
         )
         self._gossip = TopologyGossip(
             config.node.id,

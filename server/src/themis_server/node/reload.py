@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import partial
+from operator import attrgetter
 from typing import Final
 
 from themis_server.api.edge import Edge
 from themis_server.config import Config, ConfigError
+from themis_server.config.settings import SETTINGS
 from themis_server.errors import StartRefusedError
 from themis_server.node.peer_port import PeerPort
 from themis_server.node.services import client_tls
@@ -76,6 +78,6 @@ def _renew_peer(port: PeerPort | None, config: Config) -> bool:
 
 def _changed(before: Config, now: Config) -> Iterator[str]:
     """Yield the names of the settings that differ."""
-    for section in before.__struct_fields__:
-        old, new = getattr(before, section), getattr(now, section)
-        yield from (f"{section}.{key}" for key in old.__struct_fields__ if getattr(old, key) != getattr(new, key))
+    for name in SETTINGS:
+        if attrgetter(name)(before) != attrgetter(name)(now):
+            yield name

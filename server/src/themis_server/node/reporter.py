@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from themis_server import __version__
 from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.clock import Clock
+from themis_server.config import Config
+from themis_server.config.defaults import lacking
 from themis_server.metadata.topology import NodeReport, TopologyView
 from themis_server.node.external_store import EtcdService
 from themis_server.node.group_stats import GroupStatsCollector
@@ -21,6 +23,7 @@ from themis_server.node.stores import Stores
 class NodeReporter:
     """The components whose state a node reports."""
 
+    config: Config
     stores: Stores
     replication: ReplicationService
     replica_manager: ReplicaManager
@@ -63,5 +66,7 @@ class NodeReporter:
             epoch=self.replica_manager.report_epoch(view.group for view in led),
             full=self.health.full,
             repaired_ms=self.repair.service.repaired_ms,
+            holds_upgrade=not self.config.cluster.auto_finalize,
+            lacking=lacking(self.config),
             in_force={view.group: members for view in led if (members := view.interim_members) is not None},
         )

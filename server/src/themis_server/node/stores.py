@@ -157,6 +157,7 @@ def _open(
         config.shards.count,
         config.shards.virtual_nodes,
         has_own_raft_id=bool(config.cluster.seeds),
+        defaults=config.defaults,
     )
     identity = directory.identify(configured)
     for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):

@@ -6,13 +6,14 @@ nodes have started, none serves data or runs tasks that write it.
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from functools import partial
 from typing import Final
 
 from themis_server import __version__
+from themis_server.config import Config
 from themis_server.metadata import releases
-from themis_server.metadata.topology import Topology, TopologyView
+from themis_server.metadata.topology import NodeReport, Topology, TopologyView
 
 RELEASE_MIN: Final = "0.6"
 """The previous release. Its features are used without a gate."""
@@ -35,6 +36,13 @@ def reason(topology: Topology) -> str | None:
     missing = [node.node_id for node in topology.nodes if not releases.at_least(node.version, RELEASE_MIN)]
     remedy = f"start {', '.join(missing)} on it, or remove those that will not return" if missing else "retry shortly"
     return f"the upgrade skips a release, so all nodes must first run {__version__}; {remedy}"
+
+
+def may_finalize(config: Config, topology: Topology | None, reports: Iterable[NodeReport] = ()) -> bool:
+    """Return whether to finalize an upgrade without an operator. One that skips a release serves nothing until then."""
+    if topology is None or not releases.at_least(topology.release, RELEASE_MIN):
+        return True
+    return config.cluster.auto_finalize and not any(report.holds_upgrade for report in reports)
 
 
 def gated(view: TopologyView, tasks: Mapping[str, _Task]) -> dict[str, _Task]:

@@ -47,6 +47,8 @@ class Identity(msgspec.Struct, frozen=True, omit_defaults=True):
     """32 random hex digits that distinguish this directory from others of a node with the same name."""
     has_own_raft_id: bool = False
     """Whether the Raft id depends on `instance`; so it does if the directory was created with `cluster.seeds`."""
+    defaults: str = "0.6"
+    """The setting `defaults` at its creation, which applies while none is configured."""
 
     @property
     def raft_id(self) -> int:

@@ -32,6 +32,7 @@ pytestmark = [pytest.mark.full, pytest.mark.timeout(900)]
 PODS = ["db-0", "db-1", "db-2"]
 PASSWORD = "correct horse battery"
 VALUES = {
+    "defaults": "0.7",
     "secrets": {"encryption": "master", "backup": "backup"},
     "backup": {"claim": "backups"},
     "settings": {"shards": {"count": 2}, "backup": {"interval_s": 20}},

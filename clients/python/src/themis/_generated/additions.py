@@ -197,6 +197,7 @@ ADDITIONS: Final = {
         "writeDocuments/array_matching",
     ],
     "0.7": [
+        "adminFinalizeUpgrade",
         "commitSchemaChange",
         "createDownsamplingRule",
         "dropDownsamplingRule",

@@ -62,6 +62,7 @@ class ClusterHandlers:
             "adminTransferLeader": self.transfer_leader,
             "adminReplaceReplica": self.replace_replica,
             "adminSetReplicas": self.set_replicas,
+            "adminFinalizeUpgrade": self.finalize_upgrade,
             "adminJoinTokens": self.join_tokens,
             "adminCreateJoinToken": self.create_join_token,
             "adminRevokeJoinToken": self.revoke_join_token,
@@ -104,8 +105,15 @@ class ClusterHandlers:
                 )
                 for domain, groups in state.losses.items()
             ],
+            recommendations=list(state.recommendations) or None,
         )
         return Response(200, _encode(body))
+
+    async def finalize_upgrade(self, call: Call) -> Response:
+        """Finalize an upgrade that all nodes have reached."""
+        call.query()
+        topology = await self._operations.finalize_upgrade()
+        return Response(200, _encode(models.UpgradeFinalized(release=topology.release, epoch=topology.epoch)))
 
     # Nodes
 

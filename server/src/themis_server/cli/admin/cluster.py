@@ -87,6 +87,7 @@ def status(client: Client, options: argparse.Namespace) -> int:
         if response["unsettled"]:
             lines.append(f"changing  {', '.join(response['unsettled'])}")
         lines += [f"note      {note}" for note in response.get("notes", ())]
+        lines += [f"advice    {advice}" for advice in response.get("recommendations", ())]
         lines += (
             ["", *(f"! {finding}" for finding in response["findings"])]
             if response["findings"]
@@ -180,6 +181,17 @@ def set_replicas(client: Client, options: argparse.Namespace) -> int:
     waiting.until_replicated(client, options, options.count)
     return _print_result(
         response, options, f"replication factor set to {response['replicas']} (epoch {response['epoch']})"
+    )
+
+
+def finalize_upgrade(client: Client, options: argparse.Namespace) -> int:
+    """Enable the features of the release that all nodes run."""
+    confirm(
+        options, "Finalize the upgrade, so that no node can return to the previous release?", scripts_need_yes=False
+    )
+    response = client.request("POST", "/api/admin/upgrade/finalize")
+    return _print_result(
+        response, options, f"the cluster is at release {response['release']} (epoch {response['epoch']})"
     )
 
 

@@ -139,6 +139,11 @@ def _parser() -> argparse.ArgumentParser:
     )
     command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
 
+    upgrade = commands.add_parser("upgrade", help="finalize an upgrade", allow_abbrev=False)
+    summary = "enable the features of the release that all nodes run; this rules out a rollback"
+    actions = upgrade.add_subparsers(metavar="COMMAND", required=True)
+    add_yes_flag(_add_api_command(actions, "finalize", summary, cluster.finalize_upgrade))
+
     jobs.add_arguments(_add_api_command(commands, "jobs", "list, pause, resume, cancel or wait for jobs", jobs.run))
     _add_resharding(commands)
     _add_backups(commands)

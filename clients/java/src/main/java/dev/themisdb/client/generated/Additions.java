@@ -195,6 +195,7 @@ public final class Additions {
           Map.entry("streamChanges?array_matching", "0.6"),
           Map.entry("vectorSearch/array_matching", "0.6"),
           Map.entry("writeDocuments/array_matching", "0.6"),
+          Map.entry("adminFinalizeUpgrade", "0.7"),
           Map.entry("commitSchemaChange", "0.7"),
           Map.entry("createDownsamplingRule", "0.7"),
           Map.entry("dropDownsamplingRule", "0.7"),

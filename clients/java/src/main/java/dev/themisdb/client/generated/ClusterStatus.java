@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     if there are none; null if absent
  * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
  *     quorum loss; otherwise missing; null if absent
+ * @param recommendations what the cluster would gain by the setting {@code defaults}, or by
+ *     finalizing an upgrade; missing if nothing; null if absent
  * @param failureDomains what the loss of each datacenter and each rack with data nodes would stop;
  *     missing before 0.7; null if absent
  */
@@ -52,6 +54,7 @@ public record ClusterStatus(
     @Nullable List<UnreachableNode> unreachable,
     @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys,
     @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints,
+    @Nullable List<String> recommendations,
     @JsonProperty("failure_domains") @Nullable List<FailureDomain> failureDomains) {
   /**
    * Validates required fields and copies lists.
@@ -76,6 +79,8 @@ public record ClusterStatus(
    *     if there are none; null if absent
    * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
    *     quorum loss; otherwise missing; null if absent
+   * @param recommendations what the cluster would gain by the setting {@code defaults}, or by
+   *     finalizing an upgrade; missing if nothing; null if absent
    * @param failureDomains what the loss of each datacenter and each rack with data nodes would
    *     stop; missing before 0.7; null if absent
    */
@@ -90,6 +95,7 @@ public record ClusterStatus(
     notes = notes == null ? null : List.copyOf(notes);
     unreachable = unreachable == null ? null : List.copyOf(unreachable);
     shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
+    recommendations = recommendations == null ? null : List.copyOf(recommendations);
     failureDomains = failureDomains == null ? null : List.copyOf(failureDomains);
   }
 
@@ -136,6 +142,7 @@ public record ClusterStatus(
         findings,
         null,
         unreachable,
+        null,
         null,
         null,
         null);
@@ -188,6 +195,7 @@ public record ClusterStatus(
         null,
         unreachable,
         shardsWithoutKeys,
+        null,
         null,
         null);
   }
@@ -246,6 +254,7 @@ public record ClusterStatus(
         unreachable,
         shardsWithoutKeys,
         checkingConstraints,
+        null,
         null);
   }
 }

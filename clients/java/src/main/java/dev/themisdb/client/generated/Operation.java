@@ -2109,6 +2109,20 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Finalize an upgrade. */
+  ADMIN_FINALIZE_UPGRADE(
+      "adminFinalizeUpgrade",
+      "POST",
+      "/api/admin/upgrade/finalize",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
   /** Report how much of each node's disk is encrypted. */
   ADMIN_ENCRYPTION_STATUS(
       "adminEncryptionStatus",

@@ -1,0 +1,36 @@
+"""Finalizing an upgrade, and what a cluster gains by that or by the recommended defaults."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from themis_server import __version__
+from themis_server.config.defaults import RECOMMENDATIONS, RECOMMENDED
+from themis_server.errors import not_ready
+from themis_server.metadata import releases, transitions
+from themis_server.metadata.topology import NodeReport, Topology
+
+
+def finalize(topology: Topology) -> Topology:
+    """Raise the cluster's release to this node's; raises not_ready while any node runs an older one."""
+    if older := [node for node in topology.nodes if not releases.at_least(node.version, __version__)]:
+        named = ", ".join(f"{node.node_id} runs {node.version}" for node in older)
+        raise not_ready(
+            f"the upgrade to {__version__} cannot be finalized: {named}; upgrade or remove them", retry_after_s=60
+        )
+    return transitions.raise_release(topology)
+
+
+def recommendations(topology: Topology, reports: Iterable[NodeReport]) -> Iterator[str]:
+    """Yield what an operator should do, although nothing is wrong."""
+    known = list(reports)
+    if (finalized := transitions.raise_release(topology)) is not topology and any(one.holds_upgrade for one in known):
+        yield (
+            f"all nodes run {finalized.release}, and can still return to {topology.release}; to use its new features, "
+            "run `themis-admin upgrade finalize`"
+        )
+    for name, recommendation in RECOMMENDATIONS.items():
+        if nodes := [report.node_id for report in known if name in report.lacking]:
+            who = "the cluster" if len(nodes) == len(known) else ", ".join(sorted(nodes))
+            verb = "lack" if 1 < len(nodes) < len(known) else "lacks"
+            yield f'{who} {verb} {recommendation.benefit} ({name}); set defaults = "{RECOMMENDED}"'
