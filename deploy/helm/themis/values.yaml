@@ -16,8 +16,10 @@ processes: 1
 # The server setting `defaults`. Set it to "0.7" for a new cluster. It is empty so that an upgrade changes no behavior.
 defaults: ""
 
-# Whether `helm install` founds the cluster. An upgrade never does.
+# Whether `helm install` founds the cluster. An upgrade does only if that has not succeeded yet, or with "always".
 init: true
+# Runs the pods without the server, for offline commands such as `themis-server recover`.
+maintenance: false
 # It must match `themis-admin certs ca --cluster`.
 clusterName: themis
 clusterDomain: cluster.local
@@ -36,6 +38,19 @@ secrets:
 tls:
   # Further names and addresses for the nodes' certificates.
   extraHosts: []
+
+# The Service for clients. Add its external name to tls.extraHosts.
+service:
+  type: ClusterIP
+  annotations: {}
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # Required: a Secret whose key `token` is that of a user with the role operator.
+  tokenSecret: ""
+  interval: 15s
+  labels: {}
 
 storage:
   size: 20Gi
@@ -62,14 +77,19 @@ spread:
   hosts: DoNotSchedule
   zones: ScheduleAnyway
 
-# The time that a restarted pod gets to catch up before the next one stops.
+# How long a restarted pod must have been ready before the next one stops.
 minReadySeconds: 30
 # Pods with a lower number keep their old version. Lower it step by step to control an upgrade.
 partition: 0
-# At least 30 more than limits.drain_timeout_s.
+# How long a pod keeps serving after it was told to stop, so that the Service can drop it first.
+preStopSeconds: 5
+# At least 30 more than preStopSeconds and limits.drain_timeout_s together.
 terminationGracePeriodSeconds: 90
 
 serviceAccountName: ""
 podAnnotations: {}
+podLabels: {}
+extraVolumes: []
+extraVolumeMounts: []
 nodeSelector: {}
 tolerations: []

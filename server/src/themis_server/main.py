@@ -17,6 +17,7 @@ from themis_server.cli.output import print_text
 from themis_server.config import Config, warnings
 from themis_server.node import Node
 from themis_server.node.first_start import instructions
+from themis_server.node.memory_guard import guard_memory
 from themis_server.observability import log
 from themis_server.observability.confidential import hide_user_data
 from themis_server.portability import limit_retained_memory
@@ -73,6 +74,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     systemd.notify("READY=1")
     ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed)]
     watchdog = asyncio.ensure_future(systemd.run_watchdog())
+    guard = asyncio.ensure_future(guard_memory(config.memory.kill_workers_at))
     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
     for end in ends:
         end.cancel()
@@ -80,6 +82,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     announcement.withdraw(config.node.data_path)
     await node.stop()
     watchdog.cancel()
+    guard.cancel()
     return node.removed.is_set()
 
 

@@ -94,7 +94,7 @@ _KEEP_POLICY: Final = 0x08
 _SCHED_SETATTR: Final = {"x86_64": 314, "aarch64": 274}
 """The system call number; the C library has no wrapper for it."""
 _OOM_SCORE_ADJ: Final = 500
-"""Makes the kernel's OOM killer prefer workers (range -1000 to 1000)."""
+"""Makes the kernel's OOM killer prefer workers (range -1000 to 1000). It is added to that of a Kubernetes pod."""
 _PR_SET_PDEATHSIG: Final = 1
 _PARENT_POLL_S: Final = 0.5
 
@@ -128,7 +128,8 @@ def _watch_parent(parent: int) -> None:
 def raise_oom_score() -> None:
     """Have the kernel kill this process before the node if the machine runs out of memory."""
     with suppress(OSError):
-        (_SELF / "oom_score_adj").write_text(f"{_OOM_SCORE_ADJ}")
+        score = _SELF / "oom_score_adj"
+        score.write_text(f"{min(max(int(score.read_text()), 0) + _OOM_SCORE_ADJ, 1000)}")
 
 
 def open_descriptors() -> int | None:
@@ -237,13 +238,45 @@ class MemoryMeter:
 
 def machine_memory_bytes(root: Path = Path("/")) -> int:
     """Return the machine's memory, or the lowest limit of this process's control groups (v1 or v2) if that is less."""
-    limits = [os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")]
+    return min([_physical_bytes(), *memory_limits(root).values()])
+
+
+def memory_limits(root: Path = Path("/")) -> dict[Path, int]:
+    """Return those of this process's control groups that allow less than the machine has, with their limits."""
+    limits = {}
     for group in _control_groups(root):
         found = [line for name in _LIMIT_FILES for line in _lines(group / name)]
         # In v1 this includes the limits of ancestors that a container cannot see.
         found += [line.removeprefix("hierarchical_memory_limit ") for line in _lines(group / "memory.stat")]
-        limits += [int(text) for text in found if text.isdecimal()]
-    return min(limits)
+        if lower := [int(text) for text in found if text.isdecimal() and int(text) < _physical_bytes()]:
+            limits[group] = min(lower)
+    return limits
+
+
+def unreclaimable_bytes(group: Path) -> int:
+    """Return the memory of a control group that is not page cache, and that the kernel therefore cannot drop."""
+    stated = (line.partition(" ") for line in _lines(group / "memory.stat"))
+    return sum([int(size) for name, _, size in stated if name in ("anon", "shmem", "total_rss", "total_shmem")])
+
+
+def leaf_descendants(pid: int) -> dict[int, int]:
+    """Return the descendants of a process that have no children, each with its anonymous memory in bytes."""
+    children: dict[int, list[int]] = {}
+    for stat in _SELF.parent.glob("[0-9]*/stat"):
+        if fields := "".join(_lines(stat)).rpartition(")")[2].split():
+            children.setdefault(int(fields[1]), []).append(int(stat.parent.name))
+    leaves, pending = {}, children.pop(pid, [])
+    while pending:
+        if below := children.pop(child := pending.pop(), None):
+            pending += below
+            continue
+        with suppress(OSError):  # it has ended
+            leaves[child] = _parse_statm((_SELF.parent / str(child) / "statm").read_bytes()).anonymous
+    return leaves
+
+
+def _physical_bytes() -> int:
+    return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
 
 
 def _control_groups(root: Path) -> Iterator[Path]:

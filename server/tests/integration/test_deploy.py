@@ -139,7 +139,7 @@ def test_the_addresses_for_a_certificate_are_found_without_a_netlink_socket(monk
 def test_the_service_has_time_to_stop_and_files_to_open() -> None:
     service = unit()
 
-    assert service["Type"] == ["notify"]
+    assert (service["Type"], service["OOMPolicy"]) == (["notify"], ["continue"])
     assert int(service["TimeoutStopSec"][0]) >= Limits().drain_timeout_s + AROUND_DRAINING_S
     assert int(service["LimitNOFILE"][0]) >= 65_536
     assert all(line.startswith("-") for line in service["EnvironmentFile"])  # it may be missing

@@ -1,9 +1,19 @@
-{{- if and .Values.init .Release.IsInstall }}
+{{- $name := printf "%s-init" .Release.Name }}
+{{- $isDue := or .Release.IsInstall (eq (toString .Values.init) "always") }}
+{{- if and .Values.init (not $isDue) }}
+{{- range (lookup "batch/v1" "Job" .Release.Namespace "").items }}
+{{- if and (regexMatch (printf "^%s(-[0-9]+)?$" $name) .metadata.name) (not (.status).succeeded) }}
+{{- $isDue = true }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and .Values.init $isDue (not .Values.maintenance) }}
 # This is not a hook: `helm install --wait` runs hooks after the pods are ready, and they wait for this Job.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-init
+  # A Job cannot be changed, so each attempt has its own name.
+  name: {{ $name }}{{ if .Release.IsUpgrade }}-{{ .Release.Revision }}{{ end }}
   labels: {{- include "themis.labels" . | nindent 4 }}
 spec:
   template:

@@ -18,7 +18,7 @@ spec:
     matchLabels: {{- include "themis.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "themis.selector" . | nindent 8 }}
+      labels: {{ merge (include "themis.selector" . | fromYaml) (.Values.podLabels | default dict) | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "themis.pod" . | nindent 6 }}
@@ -48,6 +48,14 @@ spec:
             - -ec
             # The key is copied because themis-admin refuses one that its group can read.
             - |
+              {{- if not (.Values.settings.node).rack }}
+              if test -z "$ZONE"; then
+                echo "This pod has no label topology.kubernetes.io/zone, so its replicas are not spread over zones: see docs/operate/kubernetes.md" >&2
+                {{- if and (eq (toString .Values.defaults) "0.7") (eq .Values.spread.zones "DoNotSchedule") }}
+                exit 1
+                {{- end }}
+              fi
+              {{- end }}
               install -m 600 /run/themis/ca/ca.pem /run/themis/ca/ca-key.pem /run/themis/issuer
               rm -f /run/themis/tls/*.pem
               themis-admin certs node "$POD" --dir /run/themis/issuer --into /run/themis/tls "$@"
@@ -65,6 +73,8 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
           volumeMounts:
             - {name: ca, mountPath: /run/themis/ca, readOnly: true}
             - {name: issuer, mountPath: /run/themis/issuer}
@@ -72,7 +82,11 @@ spec:
       containers:
         - name: themis
           {{- include "themis.container" . | nindent 10 }}
+          {{- if .Values.maintenance }}
+          command: [sh, -c, 'trap "exit 0" TERM; while sleep 1; do :; done']
+          {{- else }}
           command: [themis-server, start]
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           env:
             - name: POD
@@ -94,6 +108,16 @@ spec:
             - {name: https-{{ add1 . }}, containerPort: {{ add 8080 . }}}
             - {name: peer-{{ add1 . }}, containerPort: {{ add 9080 . }}}
             {{- end }}
+          {{- if .Values.maintenance }}
+          # This keeps the pod out of the Service.
+          readinessProbe:
+            exec: {command: ["false"]}
+          {{- else }}
+          {{- with .Values.preStopSeconds }}
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, {{ quote . }}]}
+          {{- end }}
           # The client port opens after recovery, which may take long.
           startupProbe:
             httpGet: {scheme: HTTPS, port: 8080, path: /health/live}
@@ -114,6 +138,7 @@ spec:
             {{- end }}
             periodSeconds: 10
             timeoutSeconds: 10
+          {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/themis}
             - {name: tmp, mountPath: /tmp}
@@ -125,6 +150,9 @@ spec:
             {{- end }}
             {{- if .Values.backup.claim }}
             - {name: backups, mountPath: /var/backups/themis}
+            {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
@@ -139,6 +167,9 @@ spec:
         {{- with .Values.backup.claim }}
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

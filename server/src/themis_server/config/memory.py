@@ -30,6 +30,15 @@ class Memory(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             "of a single cache overrides its share. 0: half of the memory of the machine or container.",
         ),
     ] = 0
+    kill_workers_at: Annotated[
+        float,
+        Meta(
+            ge=0,
+            le=1,
+            description="Share of the memory limit of the container or service at which the largest worker process is "
+            "killed, so that the node survives. The page cache does not count. 0 leaves that to the kernel.",
+        ),
+    ] = 0.0
 
     def budget_on(self, machine_bytes: int) -> int:
         """Return the budget on a machine of the given size."""

@@ -26,6 +26,7 @@ not depend on how they work.
     health, watchdog     give up leadership on a bad disk or a blocked event loop
     gauges, cluster_gauges, group_stats, driver_observer    metrics collection
     maintenance, index_builder, catalog_cleanup, tasks      background tasks
+    memory_guard         kills a worker before the container runs out of memory
     descriptors          the file descriptor budget
     reload               configuration reload on SIGHUP
     encryption           unlocks an encrypted data directory, or converts a plaintext one

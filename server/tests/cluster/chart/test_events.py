@@ -9,7 +9,7 @@ import sys
 import time
 from bisect import bisect
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import closing
 from datetime import UTC, datetime
 from functools import partial
@@ -50,9 +50,9 @@ def create_secrets(folder: Path) -> None:
 class Release:
     """Does what the StatefulSet controller and an operator would."""
 
-    def __init__(self, kubelet: Kubelet) -> None:
-        self.kubelet = kubelet
-        self.objects = render(kubelet.folder, VALUES)
+    def __init__(self, kubelet: Kubelet, values: Mapping[str, Any] = VALUES) -> None:
+        self.kubelet, self.values = kubelet, values
+        self.objects = render(kubelet.folder, values)
         self.token = ""
 
     def start(self, *names: str) -> None:
@@ -121,7 +121,7 @@ class Release:
         self.wait_until_whole()
 
     def upgrade(self, **values: object) -> None:
-        self.objects = render(self.kubelet.folder, VALUES | values)
+        self.objects = render(self.kubelet.folder, {**self.values, **values})
         for name in reversed(PODS):
             assert self.kubelet.stop(name) == 0
             self.start(name)

@@ -14,9 +14,10 @@ from typing import Any
 
 import httpx
 import pytest
+import yaml
 
 from robustness.network import Network
-from server.tests.cluster.chart.programs import CHART, RELEASE, helm, program
+from server.tests.cluster.chart.programs import CHART, RELEASE, helm, program, render
 from server.tests.process import wait_for
 from themis_server import __version__
 from themis_server.config import load
@@ -37,6 +38,11 @@ EVERY_OPTION = {
     "partition": 2,
     "serviceAccountName": "themis",
     "podAnnotations": {"a": "b"},
+    "podLabels": {"team": "shop"},
+    "defaults": "0.7",
+    "service": {"type": "NodePort", "annotations": {"a": "b"}},
+    "extraVolumes": [{"name": "roots", "configMap": {"name": "roots"}}],
+    "extraVolumeMounts": [{"name": "roots", "mountPath": "/etc/roots"}],
     "nodeSelector": {"disk": "ssd"},
     "tolerations": [{"key": "database", "operator": "Exists"}],
 }
@@ -107,12 +113,22 @@ def test_the_api_server_accepts_an_install_and_an_upgrade(api: httpx.Client, tmp
         zones = spread["topology.kubernetes.io/zone"]
         assert (zones["maxSkew"], zones["labelSelector"]) == (1, budget)
         assert zones["whenUnsatisfiable"] == ("DoNotSchedule" if values else "ScheduleAnyway")
-        assert len(jobs) == (verb == "install")
+        assert len(jobs) == 1  # no controller has run the first one, as after a failed install
         for template in (node, *jobs):
             assert (response := admit(api, template)).is_success, response.text
             assert template["spec"]["containers"][0]["image"] == f"themis-server:{tag}"
             for selector in (budget["matchLabels"], *(service["spec"]["selector"] for service in services)):
                 assert (selector.items() <= template["metadata"]["labels"].items()) == (template is node)
+
+    finished = api.patch(
+        "/apis/batch/v1/namespaces/shop/jobs/db-init-2/status",
+        json={"status": {"succeeded": 1}},
+        headers={"Content-Type": "application/merge-patch+json"},
+    )
+    assert finished.is_success, finished.text
+    assert helm(tmp_path, EVERY_OPTION | {"nodes": 4}, "upgrade", RELEASE, CHART).returncode == 0
+    assert api.get("/apis/batch/v1/namespaces/shop/jobs").json()["items"] == []
+    assert api.get("/api/v1/namespaces/shop/services/db").json()["spec"]["type"] == "NodePort"
 
     assert admit(api, node | {"spec": node["spec"] | {"securityContext": {}}}).status_code == 403
     given = [
@@ -130,6 +146,7 @@ def test_the_api_server_accepts_an_install_and_an_upgrade(api: httpx.Client, tmp
         ({"settings": {"http": {"port": 80}}}, "the chart sets it"),
         ({"backup": {"s3": "s3://bucket", "claim": "claim"}}, "choose one"),
         ({"backup": {"claim": "claim"}, "secrets": {"encryption": "key"}}, "a key for its backups"),
+        ({"serviceMonitor": {"enabled": True}}, "the metrics need a token"),
     ],
 )
 def test_values_that_cannot_be_honored_are_refused(tmp_path: Path, values: dict[str, Any], problem: str) -> None:
@@ -137,3 +154,32 @@ def test_values_that_cannot_be_honored_are_refused(tmp_path: Path, values: dict[
 
     assert done.returncode == 1
     assert problem in done.stderr
+
+
+def test_the_service_monitor_scrapes_each_process_once(tmp_path: Path) -> None:
+    values = {"processes": 3, "serviceMonitor": {"enabled": True, "tokenSecret": "metrics"}}
+    objects = [one for one in yaml.safe_load_all(helm(tmp_path, values, "template", RELEASE, CHART).stdout) if one]
+
+    (monitor,) = [one["spec"] for one in objects if one["kind"] == "ServiceMonitor"]
+    wanted = monitor["selector"]["matchLabels"].items()
+    (service,) = [one for one in objects if one["kind"] == "Service" and wanted <= one["metadata"]["labels"].items()]
+    ports = {port["name"]: port["port"] for port in service["spec"]["ports"]}
+    assert [ports[endpoint["port"]] for endpoint in monitor["endpoints"]] == [8080, 8081, 8082]
+
+
+def test_the_values_of_the_previous_chart_select_nothing_new(tmp_path: Path) -> None:
+    added = ("defaults", "maintenance", "service", "serviceMonitor", "preStopSeconds", "podLabels", "extraVolumes")
+
+    objects = render(tmp_path, dict.fromkeys(added))  # as with --reuse-values
+
+    assert "THEMIS_DEFAULTS" not in json.dumps(objects)
+    assert objects["StatefulSet"]["spec"]["template"]["spec"]["containers"][0]["command"] == ["themis-server", "start"]
+
+
+def test_a_pod_without_a_zone_does_not_start_if_zones_are_required(tmp_path: Path) -> None:
+    pod = render(tmp_path, {"defaults": 0.7, "spread": {"zones": "DoNotSchedule"}})["StatefulSet"]["spec"]["template"]
+
+    done = subprocess.run(pod["spec"]["initContainers"][0]["command"], capture_output=True, text=True, check=False)
+
+    assert (done.returncode, len(done.stderr.splitlines())) == (1, 1)
+    assert "no label topology.kubernetes.io/zone" in done.stderr
