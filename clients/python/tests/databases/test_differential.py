@@ -5,6 +5,7 @@ from __future__ import annotations
 import sqlite3
 from collections.abc import Iterator, Sequence
 from contextlib import closing
+from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -54,11 +55,13 @@ def mongo_source(tmp_path: Path) -> Iterator[tuple[Source, str]]:
 
 @pytest.fixture
 def compare(request: pytest.FixtureRequest, copy: Copy, endpoint: str, namespace: str) -> Any:
-    def run(name: str, types: Sequence[ColumnType], constrained: Sequence[Constrained], size: int) -> Tally:
+    def run(
+        name: str, types: Sequence[ColumnType], constrained: Sequence[Constrained], size: int, *flags: str
+    ) -> Tally:
         source, argument = request.getfixturevalue(f"{name}_source")
         [seed] = matrices.seeds(1)
         with themis.connect(endpoint, namespace=namespace) as db:
-            tally = Comparison(source, db, seed, size).run(types, constrained, partial(copy, argument))
+            tally = Comparison(source, db, seed, size).run(types, constrained, partial(copy, argument, *flags))
         with request.getfixturevalue("capfd").disabled():
             print(f"\n{request.node.name}, seed {seed}: {tally}")
         return tally
@@ -82,6 +85,18 @@ def test_a_sample(name: str, compare: Any) -> None:
 @pytest.mark.parametrize("name", SOURCES)
 def test_every_type_and_constraint(name: str, compare: Any) -> None:
     compare(name, *SOURCES[name], 10).check()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["postgres", "sqlite"])
+def test_times_that_are_assumed_to_be_utc_compare_with_date_functions(name: str, compare: Any) -> None:
+    def without_zone(moment: datetime) -> str:
+        return cases.sqlite_time(moment.replace(tzinfo=None))
+
+    tally = compare(name, [ColumnType("utc", "timestamp", cases.INSTANTS, bind=without_zone)], [], 6, "--assume-utc")
+    tally.check()
+    assert tally.counts.keys() == {"questions", "writes"}
+    assert "Note:" not in tally.report
 
 
 @pytest.mark.slow

@@ -70,23 +70,27 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
 
 
 def _open(source: str, options: argparse.Namespace, collection: str | None) -> AbstractContextManager[SourceDatabase]:
-    chosen, path = SourceOptions(collection, options.schema, options.datetimes), Path(source)
+    chosen, path = SourceOptions(collection, options.schema, options.datetimes, options.assume_utc), Path(source)
     if is_url(source):
         url = SourceUrl(source)
         if url.scheme.partition("+")[0] in ("postgres", "postgresql"):  # SQLAlchemy appends the driver
             return open_postgres(url, chosen)
         if url.scheme not in ("mongodb", "mongodb+srv"):
             raise FileError(f"{url.scheme}:// is not supported: use postgresql://, mongodb:// or the path of a file")
+        _refuse_options(options, ("assume_utc",), "MongoDB, whose times are in UTC")
         _refuse_options(options, ("schema",), "MongoDB, whose URL names the database")
         return open_mongodb(url, chosen)
     if _is_arangodump(source):
-        _refuse_options(options, ("schema", "datetimes"), "an arangodump")
+        _refuse_options(options, ("schema", "datetimes", "assume_utc"), "an arangodump")
         return nullcontext(describe_arangodump(path, chosen))
     if path.is_file() and _is_sqlite(path):
         from themis.databases.sqlite import open_sqlite
 
         _refuse_options(options, ("schema",), "SQLite")
+        if options.datetimes == "original":
+            _refuse_options(options, ("assume_utc",), "SQLite with --datetimes original, which converts no timestamp")
         return open_sqlite(path, chosen)
+    _refuse_options(options, ("assume_utc",), "a mongodump, whose times are in UTC")
     return open_mongodump(path, chosen)
 
 

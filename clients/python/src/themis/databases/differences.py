@@ -13,10 +13,10 @@ class Difference(StrEnum):
 
     NO_ZONE = (
         "times without a zone differ from the results of AQL's date functions, which end in Z; "
-        'bind naive datetimes, or compare with RTRIM(result, "Z")'
+        'bind naive datetimes and compare with RTRIM(result, "Z"), or copy with --assume-utc'
     )
     DATE = "dates differ from the results of AQL's date functions; bind dates, or compare with LEFT(result, 10)"
-    MIXED_ZONES = "only some times have a zone; compare their DATE_TIMESTAMP()"
+    MIXED_ZONES = "only some times have a zone; compare their DATE_TIMESTAMP(), or copy with --assume-utc"
     MICROSECONDS = (
         'a whole millisecond sorts after the finer times of that millisecond; sort by RTRIM(time, "Z") if that matters'
     )

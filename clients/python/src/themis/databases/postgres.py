@@ -122,7 +122,8 @@ class _Snapshot:
         if self._query(catalog.TABLES, schemas=self._schemas) != tables:
             raise FileError(f"The tables of {label} changed as the copy began. Run the command again.")
         self._columns, self._constraints = self._by_owner(catalog.COLUMNS), self._by_owner(catalog.CONSTRAINTS)
-        self._types = TypeCatalog({row.oid: row for row in self._query(catalog.TYPES)}, self._columns, self._formats)
+        types = {row.oid: row for row in self._query(catalog.TYPES)}
+        self._types = TypeCatalog(types, self._columns, self._formats, assumes_utc=options.assumes_utc)
 
     def describe(self) -> SourceDatabase:
         database, relations, indexes = self._database, self._relations, self._by_owner(catalog.INDEXES)

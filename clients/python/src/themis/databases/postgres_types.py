@@ -156,9 +156,13 @@ def _known_types(formats: ValueFormats) -> list[ValueType]:
 class TypeCatalog:
     """The types of a database, from the rows of `postgres_catalog.TYPES` and `COLUMNS`."""
 
-    def __init__(self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], formats: ValueFormats) -> None:
+    def __init__(
+        self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], formats: ValueFormats, *, assumes_utc: bool
+    ) -> None:
         self._types, self._columns = types, columns
         self._known = {known.name: known for known in _known_types(formats)}
+        if assumes_utc:
+            self._known["timestamp"] = self._known["timestamptz"]
 
     def domains(self, oid: int) -> list[Any]:
         """Return the chain of domains from a type to its base type."""

@@ -46,6 +46,7 @@ class SourceOptions(NamedTuple):
     collection: str | None = None
     schemas: Sequence[str] = ()
     datetimes: DatetimeFormat | None = None
+    assumes_utc: bool = False
 
 
 @dataclass(slots=True)

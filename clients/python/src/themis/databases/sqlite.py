@@ -170,6 +170,8 @@ class _Snapshot:
         has_zone = f"substr({quoted}, 17) GLOB '*[Z+-]*'"
         found = f"max(timestamp_digits(CAST({quoted} AS BLOB))) > 3, max({has_zone}), min({has_zone})"
         is_precise, has_any, has_all = self._connection.execute(f"SELECT {found} FROM {quote(name)}").fetchone()
+        if self._options.assumes_utc:
+            has_any = has_all = True
         if is_precise:
             self._precise[name] = None
         if has_any:
@@ -200,7 +202,7 @@ class _Snapshot:
         by_type: dict[str, Callable[[Any], Any]] = {
             "bytes": _plain,
             "boolean": bool,
-            "timestamp": partial(_timestamp, self._formats),
+            "timestamp": partial(_timestamp, self._formats, "Z" if self._options.assumes_utc else ""),
             "json": lambda value: storable_json(msgspec.Raw(str(value).strip().encode(errors="surrogateescape"))),
         }
         converters = [
@@ -255,9 +257,9 @@ def _plain(value: object) -> object:
     return base64.b64encode(value).decode() if isinstance(value, bytes) else value
 
 
-def _timestamp(formats: ValueFormats, text: str) -> str:
+def _timestamp(formats: ValueFormats, default_zone: str, text: str) -> str:
     seconds, _, rest = (with_digits(text, 9) or text).partition(".")
-    return seconds + fraction_text(rest[:9], formats) + rest[9:]
+    return seconds + fraction_text(rest[:9], formats) + (rest[9:] or default_zone)
 
 
 def _timestamp_digits(encoding: str, value: bytes | None) -> int | None:

@@ -77,6 +77,11 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         help="format of timestamps, as in the SDKs (default: original; for a database, that of connect)",
     )
     parser.add_argument(
+        "--assume-utc",
+        action="store_true",
+        help="copy the timestamps without a zone of PostgreSQL or SQLite as instants in UTC",
+    )
+    parser.add_argument(
         "--edge",
         metavar=("FROM", "TO"),
         nargs=2,
@@ -177,6 +182,8 @@ def _import_all(importer: FileImporter, options: argparse.Namespace) -> None:
         with naming_damage(name):
             databases += [name] if is_database(name) else []
     files = [name for name in names if name not in databases]
+    if files and options.assume_utc:
+        raise FileError(f"--assume-utc applies only to PostgreSQL and SQLite, and {files[0]} is neither")
     if files and (options.replace or options.schema):
         raise FileError(f"--replace and --schema apply only to a database or a dump, and {files[0]} is neither")
     with ExitStack() as resources:
