@@ -6,6 +6,7 @@ import base64
 import re
 import sqlite3
 from contextlib import closing
+from decimal import Decimal
 from pathlib import Path
 
 import pytest
@@ -224,3 +225,10 @@ def test_an_interrupted_replacement_keeps_every_table(
     assert ages("a", staged, "c") == ["new", "new", "old"]
     copy("new.sqlite", "--replace")
     assert ages("a", "b", "c") == ["new"] * 3
+
+
+def test_long_decimals_are_numbers_under_the_keys_that_their_strings_had(copy: Copy, db: ThemisClient) -> None:
+    texts = ["3." + "3" * 33, "1" * 34, "1.234567890123456789E+30"]
+    copy(save("old.json", "\n".join(f'{{"v": "{text}"}}' for text in texts)), "-c", "old")
+    copy(save("new.json", "\n".join(f'{{"v": {{"$numberDecimal": "{text}"}}}}' for text in texts)), "-c", "new")
+    assert stored(db, "new") == {key: {"v": Decimal(row["v"])} for key, row in stored(db, "old").items()}
