@@ -99,6 +99,7 @@ class _InvalidatingCommits:
         self.commit, self.last_write, self.changes = anew(base.commit), anew(base.last_write), anew(base.changes)
         self.back_off, self.lock, self.lock_documents = anew(base.back_off), anew(base.lock), anew(base.lock_documents)
         self.extend_time_limit, self.swap_record, self.unlock = base.extend_time_limit, base.swap_record, base.unlock
+        self.take_numbers = base.take_numbers
 
 
 class ScatterStore:
