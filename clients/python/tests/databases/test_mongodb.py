@@ -140,3 +140,14 @@ def test_later_writes_are_not_copied(
     assert sorted(row["n"] for row in stored(db, "t").values()) == list(range(200))
     assert "names no database" in copy(url_of(mongo, ""), status=1)
     assert "hunter2" not in copy(url_of(mongo, "busy").replace("//", "//ann:hunter2@"), status=1)
+
+
+def test_the_newest_ten_are_read_by_the_order_of_ids(mongo: MongoClient[Any], copy: Copy, db: ThemisClient) -> None:
+    source = mongo.ordered
+    source.objects.insert_many([{"n": n} for n in range(300)])
+    source.numbers.insert_many([{"_id": n, "n": n} for n in range(300)])
+    copy(url_of(mongo, "ordered"))
+    for name, attribute in (("objects", "_key"), ("numbers", "_source_id")):
+        newest = db.query(f"FOR d IN {name} SORT d.{attribute} DESC LIMIT 10 RETURN d.n")
+        assert newest == [found["n"] for found in source[name].find().sort("_id", -1).limit(10)]
+        assert newest.stats.documents_scanned + newest.stats.documents_looked_up == 10

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import gc
+import re
 import sqlite3
 import tracemalloc
 from contextlib import closing
+from datetime import UTC, datetime
 from decimal import Decimal
 from itertools import product
 from pathlib import Path
@@ -14,6 +16,7 @@ from typing import Any
 import pytest
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
+from clients.python.tests.databases.key_questions import TABLES, excess_reads
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
 from themis.databases.digest import stored_digest
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
@@ -54,8 +57,6 @@ def test_values_and_constraints(copy: Copy, db: ThemisClient) -> None:
 
     assert omitted(copy(file)) == {
         "collation of Members.mail",
-        "default of Members._id",
-        "default of Members.seen",
         "foreign key fk_lost of notes",
         "index payers of Members",
         "view everyone",
@@ -201,3 +202,36 @@ def test_conditions_treat_null_as_sqlite_does(db: ThemisClient) -> None:
 def test_what_would_differ_is_not_translated(sql: str) -> None:
     with pytest.raises(UntranslatableError):
         Translator(sql, COLUMNS).check()
+
+
+def test_a_primary_key_serves_ranges_order_and_prefixes(copy: Copy, db: ThemisClient) -> None:
+    file = save(f"""{TABLES}; CREATE TABLE served (a INT, b INT, c INT, PRIMARY KEY (a, b));
+        CREATE INDEX longer ON served (a, b, c); CREATE INDEX primary_key ON codes (total)""")
+    copy(file)
+    with closing(sqlite3.connect(file)) as source:
+        assert {aql: count for aql, count in excess_reads(source, db).items() if count > 2} == {}
+    assert [index.name for index in db.list_indexes("served")] == ["longer"]
+
+
+DEFAULTS = """CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, at DATETIME NOT NULL DEFAULT CURRENT_TIMESTAMP,
+        text TEXT NOT NULL DEFAULT (DateTime( 'now' )), day DATE NOT NULL DEFAULT current_date,
+        iso TEXT NOT NULL DEFAULT (strftime('%Y-%m-%dT%H:%M:%fZ', 'now')),
+        here TEXT DEFAULT (datetime('now', 'localtime')));
+    INSERT INTO t (id) VALUES (1), (9); DELETE FROM t WHERE id = 9;
+    CREATE TABLE u (id INTEGER PRIMARY KEY); INSERT INTO u VALUES (5)"""
+
+
+def test_a_plain_insert_gets_the_defaults_of_the_source(copy: Copy, db: ThemisClient) -> None:
+    assert omitted(copy(save(DEFAULTS))) == {"default of t.here"}
+    assert (db.collection("t").insert({}), db.collection("u").insert({})) == ("10", "6")
+    old, new = map(stored(db, "t").get, ("1", "10"))
+    for column in ("at", "text", "day", "iso"):
+        assert re.sub(r"\d", "0", new[column]) == re.sub(r"\d", "0", old[column])
+        assert old[column] <= new[column] < f"{datetime.now(UTC).year + 1}"
+
+
+@pytest.mark.usefixtures("stepwise")
+def test_an_older_server_gets_the_generators_that_it_has(copy: Copy, db: ThemisClient) -> None:
+    left_out = {f"default of {column}" for column in ("t.id", "t.at", "t.text", "t.day", "t.here", "u.id")}
+    assert omitted(copy(save(DEFAULTS))) == left_out
+    assert (db.get_schema("t").generated, db.next_value("t")) == ({"iso": "now"}, 10)

@@ -2,12 +2,14 @@
 
 import sqlite3
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from clients.python.tests.databases.key_questions import TABLES, excess_reads
 from server.tests.cluster.harness import Cluster
 from themis import ForeignKeyViolation, ThemisClient
 from themis.cli import main
@@ -43,7 +45,7 @@ def test_tables_that_refer_to_each_other(
     for _ in range(2):
         assert main(["import", str(file), "--replace", *(f"--url={url}" for url in endpoints)]) == 0
 
-    assert all("next_value" in line for line in capfd.readouterr().out.splitlines() if line.startswith("Left out"))
+    assert "Left out" not in capfd.readouterr().out
     with ThemisClient(endpoints, timeout=120) as db:
         for name in "ab":
             assert db.query(f"FOR r IN {name} SORT r.id RETURN [r.id, r.up, r.mail]") == rows
@@ -53,6 +55,29 @@ def test_tables_that_refer_to_each_other(
         with pytest.raises(ForeignKeyViolation):
             db.collection("notes").insert({"id": 4000, "a": 1001})
     assert written["notes"] == 0 < written["a"]
+
+
+@pytest.mark.slow
+def test_primary_keys_keep_their_order_and_their_sequence(cluster: Cluster, tmp_path: Path) -> None:
+    def insert(endpoint: str) -> list[int]:
+        with ThemisClient([endpoint], timeout=120) as db:
+            orders = db.collection("orders")
+            keys = [orders.insert({}), *orders.put_many([{}, {}]).keys]
+            return [*map(int, keys), *db.query("FOR n IN 1..2 INSERT {} INTO orders RETURN NEW.id")]
+
+    file, endpoints = tmp_path / "shop.db", [node.endpoint for node in cluster.nodes]
+    with closing(sqlite3.connect(file)) as source, ThemisClient(endpoints[1:2], timeout=120) as db:
+        source.executescript(TABLES)
+        assert main(["import", str(file), f"--url={endpoints[0]}"]) == 0
+        assert {aql: count for aql, count in excess_reads(source, db).items() if count > 2} == {}
+
+        with ThreadPoolExecutor(len(endpoints)) as pool:
+            numbers = list(pool.map(insert, endpoints))
+
+        assert all(own == sorted(own) for own in numbers)
+        new = db.query("FOR r IN orders FILTER r.id > 1400 SORT r.id RETURN r.id")
+        assert new == sorted(number for own in numbers for number in own)
+        assert (len(new), new[0]) == (25, 1401)
 
 
 @pytest.mark.slow

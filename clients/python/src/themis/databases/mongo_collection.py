@@ -12,10 +12,18 @@ from msgspec.structs import replace
 from themis.databases.bson_values import BsonConverter, IdKeys
 from themis.databases.mongo_fields import MongoFields
 from themis.databases.mongo_indexes import MongoIndexes
-from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable, stored_key, substitute_attribute
+from themis.databases.source import (
+    Rows,
+    SourceDatabase,
+    SourceOptions,
+    SourceTable,
+    stored_key,
+    substitute_attribute,
+    valid_names,
+)
 from themis.databases.timestamps import choose_formats, note_format
 from themis.files.reader import KEY, RejectedRow
-from themis.schema.definitions import CollectionDefinition
+from themis.schema.definitions import CollectionDefinition, IndexDefinition
 
 __all__ = ["MongoCollection", "create_converter"]
 
@@ -56,6 +64,8 @@ class MongoCollection:
         self._fields = MongoFields()
         self._indexes = MongoIndexes(name, indexes, self._fields)
         self._has_unique_ids = "timeseries" not in options
+        self._has_key_ids = False
+        """Whether some `_id` is nothing but its document's key."""
         self._moved: dict[str, str] = {}
         database.omissions += [f"{what} of {name}" for option, what in _OMITTED_OPTIONS.items() if options.get(option)]
         self.table = SourceTable(name, CollectionDefinition("document"), self._rows, is_defined_by_rows=True)
@@ -72,9 +82,21 @@ class MongoCollection:
                 self._fields.observe(decoded)
                 self._indexes.observe(decoded)
                 yield self._convert(decoded, keys)
-        table.definition = replace(table.definition, indexes=self._indexes.define(self._database))
+        indexes = self._indexes.define(self._database)
+        table.definition = replace(table.definition, indexes=indexes + self._id_indexes(indexes))
         self._database.notes += self._fields.notes(table.name)
         self._database.notes += [f"{table.name}: {new} holds the original {old}" for new, old in self._moved.items()]
+
+    def _id_indexes(self, others: list[IndexDefinition]) -> list[IndexDefinition]:
+        """Keys are hashed, so the order of `_id` needs an index on each attribute that holds it."""
+        fields = [KEY] if self._has_key_ids else []
+        fields += [new for new, old in self._moved.items() if old == "_id" and self._has_unique_ids]
+        names = valid_names(["primary_key"] * len(fields), [other.name for other in others])
+        return [
+            IndexDefinition(name=name, type="persistent", fields=[field])
+            for name, field in zip(names, fields, strict=True)
+            if not any(other.fields == [field] and not (other.sparse or other.where) for other in others)
+        ]
 
     def _convert(self, decoded: dict[str, Any], keys: IdKeys) -> dict[str, Any]:
         document = self._converter.convert_document(decoded)
@@ -86,6 +108,7 @@ class MongoCollection:
                 document[KEY] = stored_key(keys.key(decoded["_id"], document["_id"]))
             if self._has_unique_ids and document[KEY] == document["_id"]:
                 del document["_id"]
+                self._has_key_ids = True
             else:
                 self._move("_id", document)
         return document

@@ -17,6 +17,7 @@ from msgspec.structs import astuple
 
 from themis.databases import postgres_catalog as catalog
 from themis.databases.differences import Difference
+from themis.databases.generators import depends_on_zone, is_next_value, postgres_generator
 from themis.databases.postgres_scan import scan_statement
 from themis.databases.postgres_types import TypeCatalog, ValueType
 from themis.databases.relational import (
@@ -29,7 +30,7 @@ from themis.databases.relational import (
     note_differences,
     quote,
 )
-from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
+from themis.databases.source import SEQUENCE_MAX, Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
 from themis.databases.timestamps import choose_formats, note_format
 from themis.databases.urls import SourceUrl
 from themis.exact_float import ExactFloat, parse_float
@@ -57,8 +58,6 @@ _BEGIN: Final = "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; " + "".join(
     f"SET LOCAL {name} = '{value}'; " for name, value in _SETTINGS.items()
 )
 _ACTIONS: Final = {"a": "NO ACTION", "r": "RESTRICT", "c": "CASCADE", "n": "SET NULL", "d": "SET DEFAULT"}
-_NOW: Final = re.compile(r"(?:now|(?:transaction|statement|clock)_timestamp)\(\)|CURRENT_TIMESTAMP(?:\([3-6]\))?")
-_NEW_UUID: Final = re.compile(r"(?:\w+\.)?(?:gen_random_uuid|uuid_generate_v4|uuidv4)\(\)")
 _CONSTANT: Final = re.compile(
     r"""(?:'(?:[^']|'')*'|[0-9.]+|true|false|NULL|ARRAY\[\])(?:::[\w ."]+(?:\([0-9,]+\))?(?:\[\])?)?"""
 )
@@ -106,6 +105,7 @@ class _Snapshot:
     def __init__(self, connection: Any, label: str, options: SourceOptions) -> None:
         self._connection, self._options = connection, options
         self._database, self._formats = SourceDatabase(label), choose_formats(options.datetimes)
+        self._zone = connection.info.parameter_status("TimeZone")
         connection.execute(_BEGIN)
         self._schemas = self._choose_schemas()
         tables = self._query(catalog.TABLES, schemas=self._schemas)
@@ -268,16 +268,16 @@ class _Snapshot:
         default = next((one.default for one in [row, *self._types.domains(row.type)] if one.default), "")
         if row.is_generated:
             omissions.append(f"expression of the generated column {where}, whose values are copied: {default}")
-        elif row.sequence is not None:
-            remedy = "its sequence is not copied" if sequence is None else f'call next_value("{sequence}")'
-            omissions.append(f"default of {where}: {remedy}")
-        elif _NEW_UUID.fullmatch(default):
-            column.generator = "uuid"
-        elif _NOW.fullmatch(default) and (type_.name, self._formats.fraction_digits) == (
-            "timestamptz",
-            3,
-        ):  # the format that is generated
-            column.generator = "now"
+        elif row.sequence is not None and is_next_value(default, column):
+            if sequence is None:
+                omissions.append(f"default of {where}: its sequence is not copied")
+            else:
+                column.generator = f"sequence:{sequence}"
+                self._skip_used_numbers(relation, row.name, sequence)
+        elif generator := postgres_generator(default, type_.name, self._formats):
+            column.generator = generator
+            if depends_on_zone(default, generator) and self._zone not in ("UTC", "Etc/UTC", "GMT"):
+                self._database.notes.append(f"{where}: its default is the time in UTC, not in {self._zone}")
         elif _CONSTANT.fullmatch(default):
             [(text,)] = self._query(f"SELECT to_json({type_.select(f'({default})::{row.type_sql}')})::text AS value")
             encoded = msgspec.json.encode(type_.convert(msgspec.Raw(text or "null")))
@@ -288,6 +288,17 @@ class _Snapshot:
                 column.schema["default"] = msgspec.json.decode(encoded)
         elif default:
             omissions.append(f"default of {where}: {default}")
+
+    def _skip_used_numbers(self, relation: _Relation, column: str, sequence: str) -> None:
+        """Advance a sequence that is behind a key, as after a load with explicit values. Inserts would collide."""
+        table, database = relation.table, self._database
+        keys = [key.strip('"') for index in table.indexes if index.is_unique for key in index.keys]
+        if column in (*table.primary_key, *keys):
+            highest = f"SELECT floor(max({quote(column)})::numeric)::bigint AS value FROM {relation.sql}"
+            [(last,)] = self._query(f"{highest} WHERE {quote(column)} < {SEQUENCE_MAX}")
+            if last is not None and last > database.sequences[sequence]:
+                database.sequences[sequence] = last
+                database.notes.append(f"sequence {sequence} continues after {last}, which {table.name}.{column} has")
 
     def _rows(self, relation: _Relation) -> Rows:
         table, types = relation.table, relation.types

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from itertools import zip_longest
+from itertools import takewhile, zip_longest
 from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
@@ -36,7 +36,7 @@ class Column:
     Attributes:
         schema: The JSON Schema of its values other than null, with their default. `type` is a list.
         kind: See `Operand`.
-        generator: `now` or `uuid`, if that is its default.
+        generator: That of its default, if it is no constant.
         differences: Why its values compare differently than in the source.
         uniqueness: Why a unique index of it differs.
     """
@@ -202,7 +202,20 @@ def _indexes(table: Table, database: SourceDatabase) -> list[IndexDefinition]:
             found.append(definition)
         if index.is_unique:
             database.notes += unique_note(what, _unique_differences(index, definition, table, operands))
-    return found
+    return found + _primary_key_index(table, found, operands)
+
+
+def _primary_key_index(
+    table: Table, others: list[IndexDefinition], operands: Mapping[str, Operand]
+) -> list[IndexDefinition]:
+    """Keys are hashed, so ranges, order and prefixes need an index, unless another one begins with those columns."""
+    columns = list(takewhile(operands.__contains__, table.primary_key))
+    if not columns:
+        return []
+    (name,) = valid_names(["primary_key"], [other.name for other in others])
+    index = _index(name, Index(name, list(map(quote, columns)), is_unique=False), table, operands)
+    whole = [other for other in others if not (other.sparse or other.where)]
+    return [] if any(other.fields[: len(columns)] == index.fields for other in whole) else [index]
 
 
 def _unique_differences(

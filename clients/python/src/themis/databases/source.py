@@ -18,6 +18,7 @@ __all__ = [
     "NAME_CHARS_MAX",
     "RESERVED_ATTRIBUTES",
     "SEQUENCES",
+    "SEQUENCE_MAX",
     "Rows",
     "SourceDatabase",
     "SourceOptions",
@@ -31,7 +32,7 @@ NAME_CHARS_MAX: Final = 63
 SEQUENCES: Final = "_sequences"
 RESERVED_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 
-_SEQUENCE_MAX: Final = 2**53 - 1
+SEQUENCE_MAX: Final = 2**53 - 1
 _UUID_CHARS: Final = 36
 _SYSTEM_COLLECTIONS: Final = (SEQUENCES, MIGRATIONS)
 _INVALID_IN_NAME: Final = re.compile(r"^[.-]|[^A-Za-z0-9_.-]+")
@@ -97,10 +98,10 @@ class SourceDatabase:
 
     def add_sequence(self, name: str, last: int) -> bool:
         """Add a sequence, or name it as omitted if `next_value` could not continue it. Returns whether it was added."""
-        if 0 <= last + 1 <= _SEQUENCE_MAX:
+        if 0 <= last + 1 <= SEQUENCE_MAX:
             self.sequences[name] = last
         else:
-            self.omissions.append(f"sequence {name}: its next value, {last + 1}, is not from 0 to {_SEQUENCE_MAX}")
+            self.omissions.append(f"sequence {name}: its next value, {last + 1}, is not from 0 to {SEQUENCE_MAX}")
         return name in self.sequences
 
 

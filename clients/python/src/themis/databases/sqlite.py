@@ -20,6 +20,7 @@ import msgspec
 
 from themis.databases import sqlite_catalog as catalog
 from themis.databases.differences import Difference, UniqueDifference
+from themis.databases.generators import sqlite_generator
 from themis.databases.json_numbers import storable_json
 from themis.databases.relational import Column, Table, define_collection, note_differences, quote
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable
@@ -142,6 +143,8 @@ class _Snapshot:
                 column.differences.add(Difference.KEY_AS_STORED)
             if is_generated:
                 omissions.append(f"expression of the generated column {table.name}.{own}, whose values are copied")
+            elif generator := default and sqlite_generator(default, column, self._formats):
+                column.generator = generator
             elif default is not None and default.upper() != "NULL":
                 try:
                     column.schema["default"] = _default(default, column)
@@ -189,9 +192,11 @@ class _Snapshot:
             last = self._value(f"SELECT max({columns[0]}) FROM {quote(name)}") or 0
             if self._exists("sqlite_master", "name = 'sqlite_sequence'"):
                 last = max(last, self._value("SELECT max(seq) FROM sqlite_sequence WHERE name = ?", name) or 0)
-            is_copied = self._database.add_sequence(table.name, max(last, 0))
-            remedy = f'call next_value("{table.name}")' if is_copied else "its sequence is not copied"
-            self._database.omissions.append(f"default of {table.name}.{table.primary_key[0]}: {remedy}")
+            rowid = table.columns[table.primary_key[0]]
+            if self._database.add_sequence(table.name, max(last, 0)):
+                rowid.generator = f"sequence:{table.name}"
+            else:
+                self._database.omissions.append(f"default of {table.name}.{rowid.name}: its sequence is not copied")
             return
         # The function gets bytes, since Python cannot pass it invalid text.
         values = ", ".join(f"typeof({column}), CAST({column} AS BLOB)" for column in columns)
