@@ -18,6 +18,7 @@ import pytest
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from clients.python.tests.databases.key_questions import TABLES, excess_reads
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
+from themis.cli import main
 from themis.databases.digest import stored_digest
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
 from themis.databases.urls import SourceUrl
@@ -228,6 +229,18 @@ def test_a_plain_insert_gets_the_defaults_of_the_source(copy: Copy, db: ThemisCl
     for column in ("at", "text", "day", "iso"):
         assert re.sub(r"\d", "0", new[column]) == re.sub(r"\d", "0", old[column])
         assert old[column] <= new[column] < f"{datetime.now(UTC).year + 1}"
+
+
+def test_a_schema_file_keeps_generators(copy: Copy, db: ThemisClient, capfd: pytest.CaptureFixture[str]) -> None:
+    copy(save(DEFAULTS))
+    url, other = f"--url={db.endpoints[0]}", f"{db.namespace}-new"
+    assert main(["schema", "dump", url, f"--namespace={db.namespace}"]) == 0
+    Path("schema.yaml").write_text(capfd.readouterr().out)
+    assert main(["schema", "diff", "schema.yaml", "--check", url, f"--namespace={db.namespace}"]) == 0
+    assert main(["schema", "apply", "schema.yaml", url, f"--namespace={other}"]) == 0
+    assert db.get_schema("t", namespace=other).generated == db.get_schema("t").generated
+    with ThemisClient(db.endpoints, namespace=other) as new:
+        assert new.collection("t").insert({}) == "1"
 
 
 @pytest.mark.usefixtures("stepwise")

@@ -141,7 +141,7 @@ def test_a_table_takes_at_most_two_catalog_changes(copy: Copy, db: ThemisClient)
     before = entries()
     said = copy(file)
     assert 0 < entries() - before <= 2 * tables
-    assert all(one.startswith("default") for one in omitted(said))
+    assert not omitted(said)
     assert (db.get_schema("t9").state, {index.state for index in db.list_indexes("t9")}) == ("valid", {"ready"})
 
 

@@ -93,6 +93,7 @@ class MemoryStore:
         self.has_words = False
         self.row_keys: dict[str, tuple[str, ...]] = {}
         self.key_fields: dict[str, tuple[KeyField, ...]] = {}
+        self.sequences: dict[str, int] = {}
         self.series: list[SeriesPoints] = []
         self.few = 1000
         """An index scan of up to this many entities is always allowed."""
@@ -351,6 +352,11 @@ class MemoryStore:
     def changes(self, collection: Collection, position: bytes) -> Changes:
         """There is no feed, so the caller must scan."""
         return Changes(b"", None)
+
+    def take_numbers(self, collection: Collection, sequence: str, count: int) -> int:
+        """Advance a sequence, and return the first of its new numbers."""
+        self.sequences[sequence] = self.sequences.get(sequence, 0) + count
+        return self.sequences[sequence] - count + 1
 
     def last_write(self, collection: Collection) -> int:
         """Return a digest of the whole collection."""

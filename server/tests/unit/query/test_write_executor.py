@@ -11,6 +11,7 @@ from itertools import count
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
@@ -251,6 +252,21 @@ def test_an_earlier_insert_is_not_repeated() -> None:
     rows("FOR d IN c INSERT {of: d.name} INTO log REMOVE d IN c", store)
     assert rows("FOR l IN log SORT l.of RETURN l.of", store) == sorted(KEYS)
     assert numbers(store) == []
+
+
+@BOTH_WAYS
+def test_a_re_evaluation_keeps_the_numbers_of_its_keys(atomic: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    def with_serial(name: str, namespace: str | None = None) -> Collection | None:
+        found = find(name, namespace)
+        return replace(found, primary_key=("id",), key_generators=(("id", "sequence:s"),)) if name == "log" else found
+
+    store = counters(*KEYS, atomic=atomic)
+    find = store.collection
+    monkeypatch.setattr(store, "collection", with_serial)
+    before_write(store, 0 if atomic else 5, "FOR d IN c UPDATE d WITH {seen: true} IN c")
+    assert rows("FOR d IN c INSERT {} INTO log REMOVE d IN c RETURN OLD.seen", store).count(True) > 0
+    assert sorted(map(int, rows("FOR l IN log RETURN l._key", store))) == list(range(1, 13))
+    assert (store.sequences, numbers(store)) == ({"s": 12}, [])
 
 
 @pytest.mark.parametrize("inserted", ["{left: d.n}", "{}"])
