@@ -2389,7 +2389,7 @@ paths:
       operationId: getSchemaChange
       tags: [Catalogue]
       summary: Get the state or the outcome of a schema change.
-      description: Its id is also that of its job, which getJob describes and cancelJob cancels.
+      description: Its id is also that of its job, by which it can be watched and canceled.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small

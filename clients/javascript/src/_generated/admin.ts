@@ -587,8 +587,7 @@ export class Admin {
   /**
    * Get the state or the outcome of a schema change.
    *
-   * Its id is also that of its job, which `getJob` describes and `cancelJob`
-   * cancels.
+   * Its id is also that of its job, by which it can be watched and canceled.
    *
    * @param changeId The id of the schema change.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

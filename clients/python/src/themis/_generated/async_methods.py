@@ -1311,7 +1311,7 @@ class AsyncOperationMethods(AsyncMethods):
     ) -> SchemaChange:
         """Get the state or the outcome of a schema change.
 
-        Its id is also that of its job, which `get_job` describes and `cancel_job` cancels.
+        Its id is also that of its job, by which it can be watched and canceled.
 
         Args:
             change_id: The id of the schema change.

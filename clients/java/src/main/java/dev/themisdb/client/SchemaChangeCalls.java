@@ -135,8 +135,7 @@ abstract class SchemaChangeCalls extends AdminCalls {
   /**
    * Gets the state or the outcome of a schema change.
    *
-   * <p>Its id is also that of its job, which {@link #getJob} describes and {@link #cancelJob}
-   * cancels.
+   * <p>Its id is also that of its job, by which it can be watched and canceled.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#JOB_NOT_FOUND}, or an
    * error common to all calls.
