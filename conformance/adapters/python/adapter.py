@@ -41,6 +41,7 @@ _FEATURES = (
     "placement",
     "detached_queries",
     "jobs",
+    "schema_changes",
     "scripts",
     "many_shards",
     "concurrency",

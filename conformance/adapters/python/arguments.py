@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from themis import EdgeDefinition, ForeignKeyDefinition, Hooks, RetryBudget, RetryPolicy, TlsOptions
+from themis import CollectionChange, EdgeDefinition, ForeignKeyDefinition, Hooks, RetryBudget, RetryPolicy, TlsOptions
 
 JSON = dict[str, Any]
 _READ = {"namespace", "consistency", "max_lag_ms", "timeout"}
@@ -124,6 +124,10 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "query_status": (("query_id",), {"timeout"}),
     "query_rows": (("query_id",), {"timeout"}),
     "detached_queries": ((), {"timeout"}),
+    "start_schema_change": ((), _WRITE | {"collections"}),
+    "commit_schema_change": (("change_id",), _WRITE | {"collections"}),
+    "get_schema_change": (("change_id",), _ASK | {"max_wait_ms"}),
+    "list_schema_changes": ((), _ASK),
     "list_jobs": ((), {"timeout"}),
     "get_job": (("job_id",), {"timeout"}),
     "pause_job": (("job_id",), {"timeout"}),
@@ -203,6 +207,10 @@ def bind(op: str, args: JSON) -> tuple[str, list[Any], JSON]:
     given = {_RENAMED.get(op, {}).get(name, name): value for name, value in given.items()}
     for name in _RECORDS.keys() & given.keys():
         given[name] = msgspec.convert(given[name], _RECORDS[name])
+    if "collections" in given and op.endswith("_schema_change"):
+        given["collections"] = msgspec.json.decode(
+            msgspec.json.encode(given["collections"]), type=list[CollectionChange]
+        )
     if op in _ENTITY_OPS:
         names, allowed = _ENTITY_OPS[op]
         by_urn = "urn" in given

@@ -51,6 +51,7 @@ FEATURES: Final = (
     "placement",
     "detached_queries",
     "jobs",
+    "schema_changes",
     "scripts",
     "many_shards",
     "concurrency",

@@ -166,6 +166,16 @@ def test_staging_collections_are_invisible_and_gone_after_a_cancellation(
     assert contents(db) == before
 
 
+def test_an_older_snapshot_sees_no_part_of_a_load(db: ThemisClient) -> None:
+    db.collection("other").put("a", {})
+    fill(db, begun := start(db, table("notes")), {"notes": rows_of(1)})
+    with db.transaction(read_only=True) as transaction:
+        assert transaction.query("RETURN LENGTH(other)") == [1]
+        fill(db, begun, {"notes": rows_of(2)})
+        assert ended(db, commit(db, begun, table("notes"))).state == "done"
+        assert error_of(lambda: transaction.query("RETURN LENGTH(notes)")).code == "snapshot_lost"
+
+
 def test_system_collections_are_neither_dropped_nor_replaced(db: ThemisClient) -> None:
     assert db.next_value("invoice") == 1
     db.collection("_migrations").put("001", {})

@@ -250,6 +250,8 @@ class Resolver:
             dropped_at = self._catalog.dropped_at.peek((collection.namespace, collection.name)) or 0
             if dropped_at > snapshot.catalog_revision:
                 return snapshot_lost(f"{collection.name} has been truncated, restored, or dropped and created again")
+            if (self._catalog.schema_changes.published_at.peek(collection.id) or 0) > snapshot.catalog_revision:
+                return snapshot_lost(f"{collection.name} was still being loaded when the snapshot was taken")
         if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)
         if _ROLES[action] != "reader" and collection.id in self._catalog.schema_changes.sealed:

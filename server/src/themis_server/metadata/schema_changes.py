@@ -25,7 +25,7 @@ from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
 
-_PROOFS_MAX: Final = 10_000
+_REMEMBERED_MAX: Final = 10_000
 _NAME_MAX: Final = 63
 _STAGING_NAME: Final = re.compile(r"_staged\.([0-9a-f]{12})\.\d+\.")
 
@@ -183,8 +183,10 @@ class SchemaChanges:
         """The ids of the staging collections that take no more writes."""
         self.schemas: dict[int, StagedSchema] = {}
         """By id, those of live collections, from the validation until the change ends."""
+        self.published_at = LruCache[int, int](_REMEMBERED_MAX)
+        """By id, the revision that has published a loaded collection. An older snapshot has a part of it."""
         self._holders: dict[str, str] = {}
-        self._proofs = LruCache[tuple[int, str], int](_PROOFS_MAX)
+        self._proofs = LruCache[tuple[int, str], int](_REMEMBERED_MAX)
 
     def apply(self, key: str, data: bytes | None, revision: int) -> str:
         """Follow a change of a record; return its namespace."""
@@ -195,6 +197,9 @@ class SchemaChanges:
             self.active[key] = change
             for proven in change.record.proven:
                 self._proofs.put(proven, revision)
+            for one in change.record.collections if change.record.state == "finishing" else ():
+                if one.is_loaded and self.published_at.peek(one.id) is None:
+                    self.published_at.put(one.id, revision)
         self._holders = {held: own for own, one in self.active.items() for held in _held_keys(one)}
         unpublished = self._collections("building", "validating", "discarding")
         self.sealed = {one.id for one in unpublished if one.staging_name}
@@ -258,7 +263,7 @@ class SchemaChanges:
 
     def forget_proofs(self) -> None:
         """Have the shards validate for themselves, because documents may have been lost."""
-        self._proofs = LruCache(_PROOFS_MAX)
+        self._proofs = LruCache(_REMEMBERED_MAX)
 
 
 def _held_keys(change: SchemaChange) -> Iterable[str]:

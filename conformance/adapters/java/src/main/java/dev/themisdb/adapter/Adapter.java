@@ -60,6 +60,7 @@ public final class Adapter {
     "placement",
     "detached_queries",
     "jobs",
+    "schema_changes",
     "scripts",
     "many_shards",
     "concurrency",

@@ -433,7 +433,7 @@ final class Arguments {
     return builder.build();
   }
 
-  private static <T> List<T> records(JsonNode value, Class<T[]> type) {
+  static <T> List<T> records(JsonNode value, Class<T[]> type) {
     return List.of(Wire.MAPPER.convertValue(value, type));
   }
 

@@ -165,6 +165,9 @@ final class SyncOps {
     if (Arguments.CONSOLE.contains(op)) {
       return console(client, op, args, options);
     }
+    if (SchemaChangeOps.NAMES.contains(op)) {
+      return new SchemaChangeOps(op, args, options).on(client);
+    }
     if (JobOps.NAMES.contains(op)) {
       return new JobOps(op, args, options).on(client);
     }
