@@ -158,6 +158,7 @@ def running(
     replicas: int = 3,
     encrypted: bool = False,
     program: str = "",
+    defaults: str = "0.7",
     **settings: str,
 ) -> Iterator[Cluster]:
     """Form a cluster, wait until its leaders are balanced, and kill it on exit.
@@ -169,13 +170,14 @@ def running(
         replicas: Replicas per shard, limited by the number of nodes.
         encrypted: Whether its nodes are encrypted even without `--encrypted`.
         program: The `themis-server` of another build.
+        defaults: The setting `defaults`; empty for the released ones.
         settings: Overrides for all nodes, `section__key="value"`.
 
     Raises:
         ServerError: The cluster failed to form.
     """
     plan = forming.Plan(
-        defaults="0.7",
+        defaults=defaults,
         directory=directory,
         nodes=count,
         base_port=ports.block(),

@@ -24,6 +24,7 @@ PACKAGE_ROOT: Final = re.compile(r"^.*/(themis_server|site-packages|python3\.\d+
 _SETTINGS: Final[dict[str, Any]] = {
     "raft__fsync": "false",
     # Nothing may depend on how slow the tracing or the host is.
+    "defaults": "",  # in a container, the recommended ones poll its memory
     "query__inline_max_s": "60",
     "limits__header_timeout_s": "300",
     "limits__idle_timeout_s": "3600",
