@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, next_numbers
+from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import IndexRecord
@@ -103,6 +104,7 @@ class Validation:
         self._keys: dict[int, list[ForeignKey]] = {}
         for key in foreign_keys_of(change):
             self._keys.setdefault(key.child, []).append(key)
+        self._proven = ProvenValues()
         self._done = self._total = self._added_bytes = 0
 
     async def run(self) -> list[ConstraintViolation]:
@@ -130,7 +132,8 @@ class Validation:
             if staged is not None and numbering is not None:
                 backfilled = await self._judge(described.get(collection.id), staged, numbering, rows, tally)
             if (keys := self._keys.get(collection.id)) and (child := described.get(collection.id)) is not None:
-                for row, violated in (await self._gateway.references.violations(child, keys, rows, backfilled)).items():
+                found = await self._gateway.references.violations(child, keys, rows, self._proven, backfilled)
+                for row, violated in found.items():
                     for kind, name in dict.fromkeys(map(_constraint_of, violated)):
                         fields = ", ".join([field for key in violated if key.name == name for field in key.fields])
                         tally.add(kind, name, row, f"{fields} refers to no document, or against a unique index")

@@ -17,7 +17,9 @@ from server.tests.unit.maintenance.test_constraint_recovery import marked, start
 from themis_server.backup.restore import Restorer
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.maintenance.routed_indexes import range_scan
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.schemas import SchemaRecord
 from tools.matrices import sample
 
@@ -176,6 +178,28 @@ def test_many_small_tables_take_seven_catalog_changes_and_share_their_commits(co
         assert world.entries <= 20 + 20 * count
         assert world.clock.monotonic_s() - began_s < 1 + 0.02 * count, "simulated time, in which a commit takes 0.05 s"
 
+    simulate(SchemaChanging(), run)
+
+
+def test_a_validation_looks_up_each_parent_once(monkeypatch):
+    async def run(world):
+        references, pages, lookups = world.gateway.references, [], []
+        violations, matches = references.violations, ForeignKey.matches
+
+        async def after_an_idle_background_scan(*arguments):
+            pages.append(await references.run_once())
+            return await violations(*arguments)
+
+        monkeypatch.setattr(references, "violations", after_an_idle_background_scan)
+        monkeypatch.setattr(ForeignKey, "matches", lambda *arguments: lookups.append(1) or matches(*arguments))
+        schema = SchemaRecord({}, foreign_keys=(foreign_key("up", "nodes"),))
+        rows = {str(n): {"up": n % 2} for n in range(60)}
+        await world.scenario.load(world, {"nodes": rows}, wanted("nodes", schema=schema, is_loaded=True))
+        await world.until(lambda: not world.catalog.schema_changes.active)
+        assert (world.scenario.change(world).record.state, len(lookups)) == ("done", 2)
+        assert len(pages) > 2
+
+    monkeypatch.setattr(range_scan, "PAGE_ROWS", 3)
     simulate(SchemaChanging(), run)
 
 

@@ -7,7 +7,7 @@ From then on no write adds a violation. As for schemas, the results are only in 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import product
@@ -82,6 +82,25 @@ class _Scan:
     ended_s: float | None = None
 
 
+class ProvenValues:
+    """The values, as text, whose parents some running scans have found. No write can orphan their children."""
+
+    def __init__(self) -> None:
+        self._values: dict[ForeignKey, set[str]] = {}
+        self._size_bytes = 0
+
+    def of(self, key: ForeignKey) -> Container[str]:
+        """Return those of a foreign key. All are forgotten when they take too much memory."""
+        if self._size_bytes > _PROVEN_BYTES_MAX:
+            self._values, self._size_bytes = {}, 0
+        return self._values.get(key, ())
+
+    def add(self, key: ForeignKey, text: str) -> None:
+        """Note that a value has its parent."""
+        self._values.setdefault(key, set()).add(text)
+        self._size_bytes += _PROVEN_ENTRY_BYTES + len(text)
+
+
 class ReferenceValidator:
     """Fences collections with foreign keys, scans them in the background, and reports the results. Event loop only."""
 
@@ -99,9 +118,7 @@ class ReferenceValidator:
         self._fenced: set[_Definition] = set()
         self._scans: dict[tuple[int, int, _Definition], _Scan] = {}
         """By group, the epoch of the shard's ranges, and definition."""
-        self._proven: dict[ForeignKey, set[str]] = {}
-        """The values, as text, whose parents the running scans have found. No write can orphan their children."""
-        self._proven_bytes = 0
+        self._proven = ProvenValues()
         self.is_paused: Callable[[Collection], bool] = lambda _: False
 
     # For catalog changes
@@ -178,11 +195,8 @@ class ReferenceValidator:
                 _log.warning("foreign_keys.validation.failed", why=describe_error(error))
             await asyncio.sleep(0)  # a step whose parents are all known has not waited for anything
         if not has_more:
-            self._forget_proven()
+            self._proven = ProvenValues()
         return has_more
-
-    def _forget_proven(self) -> None:
-        self._proven, self._proven_bytes = {}, 0
 
     def _follow_renames(self, earlier: ForeignKeys) -> None:
         """Keep the progress and the results of foreign keys whose parents have only been renamed."""
@@ -239,7 +253,7 @@ class ReferenceValidator:
             scan = self._scans[scan_key] = _Scan(versions)
         request = PageRequest(place, number, scan.after, _ENTITIES, _PAGE_BYTES)
         ((page, _),) = await self._shards.pages([request], STRONG)
-        for (uuid, stored), violated in (await self.violations(child, keys, page.pairs)).items():
+        for (uuid, stored), violated in (await self.violations(child, keys, page.pairs, self._proven)).items():
             scan.violated |= {key.name for key in violated}
             if keys[0].graph or await _conforms(child, uuid, stored):  # else the schema's own scan counts it
                 scan.violations += 1
@@ -262,6 +276,7 @@ class ReferenceValidator:
         child: Collection,
         keys: Sequence[ForeignKey],
         pairs: Sequence[tuple[bytes, bytes]],
+        proven: ProvenValues,
         backfilled: Mapping[bytes, bytes] = {},
     ) -> dict[tuple[bytes, bytes], list[ForeignKey]]:
         """Return the children, as (uuid, stored form), that violate fenced foreign keys, with those.
@@ -272,7 +287,7 @@ class ReferenceValidator:
         documents = read | {uuid: orjson.loads(document) for uuid, document in backfilled.items()}
         suspects: dict[bytes, list[ForeignKey]] = {}
         for key in keys:
-            for uuid in await self._orphans(key, documents):
+            for uuid in await self._orphans(key, documents, proven):
                 suspects.setdefault(uuid, []).append(key)
         async for uuid, key in self._duplicates(child, keys, documents):
             suspects.setdefault(uuid, []).append(key)
@@ -285,13 +300,13 @@ class ReferenceValidator:
                     violations[uuid, stored] = list(dict.fromkeys(violated))
         return dict(sorted(violations.items()))
 
-    async def _orphans(self, key: ForeignKey, documents: Mapping[bytes, dict[str, Any]]) -> list[bytes]:
+    async def _orphans(
+        self, key: ForeignKey, documents: Mapping[bytes, dict[str, Any]], proven: ProvenValues
+    ) -> list[bytes]:
         """Return the children whose parents are not found. Each value is looked up once, as far as memory allows."""
-        if self._proven_bytes > _PROVEN_BYTES_MAX:
-            self._forget_proven()
-        proven, children = self._proven.setdefault(key, set()), dict[str, list[bytes]]()
+        known, children = proven.of(key), dict[str, list[bytes]]()
         for uuid, document in documents.items():
-            if (text := repr(key.values(document))) not in proven:  # as values, true and 1.0 would equal 1
+            if (text := repr(key.values(document))) not in known:  # as values, true and 1.0 would equal 1
                 children.setdefault(text, []).append(uuid)
         references: dict[bytes, list[tuple[str, Reference]]] = {}
         for text, (uuid, *_) in list(children.items()):
@@ -304,8 +319,7 @@ class ReferenceValidator:
             for text, reference in references[parent_key]:
                 if parent is not None and key.matches(reference, values.name_of(parent), values.document_of(parent)):
                     del children[text]
-                    proven.add(text)
-                    self._proven_bytes += _PROVEN_ENTRY_BYTES + len(text)
+                    proven.add(key, text)
         return [uuid for uuids in children.values() for uuid in uuids]
 
     async def _duplicates(
