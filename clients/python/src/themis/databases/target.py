@@ -105,7 +105,6 @@ class Target:
             if self._change is not None and staged_change.cancel(self._client, self._change).state == "done":
                 outcome = "The copy was already published, and is in force."
             elif self._change is not None:
-                staged_change.drop_recreated(self._client, self._change)
                 outcome = "The copy is incomplete, and no collection was changed. Run the command again to start over."
         except ThemisError as error:
             outcome = f"The job of the copy could not be canceled ({reason_of(error)}). Run the command again."

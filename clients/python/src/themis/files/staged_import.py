@@ -94,7 +94,6 @@ class StagedImport:
                 raise
         ended = staged_change.wait_for_end(client, change)
         if ended.state != "done":
-            staged_change.drop_recreated(client, change)
             if ended.error:
                 raise UnpublishedError(ended.error)
             raise FileError(f"The job {change.change_id} was canceled, and {self._name} was not created.")

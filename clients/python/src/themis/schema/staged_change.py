@@ -17,7 +17,6 @@ __all__ = [
     "collection_to_define",
     "collection_to_load",
     "commit",
-    "drop_recreated",
     "graph_to_create",
     "start",
     "unfinished",
@@ -132,12 +131,6 @@ def cancel(client: ThemisClient, change: SchemaChange) -> SchemaChange:
                 raise
         change = client.get_schema_change(change.change_id, max_wait_ms=_WAIT_MS // 5)
     return change
-
-
-def drop_recreated(client: ThemisClient, started: SchemaChange) -> None:
-    """Drop the collections that late writes have created under the staging names of a change that has ended."""
-    for name in {one.name for one in started.staging} & {one.name for one in client.list_collections()}:
-        client.drop_collection(name)
 
 
 def _is_unsupported(error: ApiError) -> bool:
