@@ -8,10 +8,11 @@ from contextlib import contextmanager
 
 import pytest
 
-from server.tests.cluster.harness import Cluster
+from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
+from server.tests.cluster.harness import Cluster, until
 from server.tests.process import wait_for
 from server.tests.schema_changes import change, commit, ended, fill, load, rows_of, start, table
-from themis import ThemisClient, ThemisError
+from themis import RetryPolicy, ThemisClient, ThemisError
 
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("placement", ["hashed", "colocated"])]
 
@@ -123,3 +124,28 @@ def test_another_node_finishes_the_change_of_a_killed_one(cluster: Cluster, db: 
     assert ended(db, begun).state == "done"
     assert db.query("RETURN [LENGTH(teams), LENGTH(users)]") == [[3000, 3000]]
     assert all([db.verify_index("users", one.name).sound for one in db.list_indexes("users")])
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_every_document_gets_its_defaults_after_a_kill_during_the_backfill(cluster, placement):
+    rows, stop, written = 1500, threading.Event(), Counter()
+    endpoints, retry = [node.endpoint for node in cluster.nodes], RetryPolicy(retries_max=20)
+
+    with ThemisClient(endpoints, namespace="club", timeout=200, retry=retry) as db, ThreadPoolExecutor() as pool:
+        db.create_namespace("club", placement=placement)
+        fill_accounts(db, rows)
+        writer = pool.submit(keep_writing, db, rows, written, stop)
+        try:
+            begun = start(db, ACCOUNTS)
+            until(lambda: db.get_schema_change(begun.change_id).state == "finishing", "the publication", 400)
+            cluster.kill(runner := cluster.node(db.get_job(begun.change_id).node_id))
+            outcome = ended(db, begun)
+        finally:
+            stop.set()
+        writer.result()
+
+        assert (outcome.state, outcome.violations) == ("done", [])
+        cluster.start(runner)
+        cluster.whole()
+        assert_backfilled(db, written)
