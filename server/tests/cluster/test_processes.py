@@ -104,5 +104,5 @@ def test_processes_follow_new_ports_and_a_removed_one_blocks_no_start(fleet: Fle
     assert [event["node"] for event in machine.events() if event["event"] == "process.removed"] == [SECOND]
     wait_for(is_caught_up, "the remaining process", every_s=1)
     restart(node_processes=1)
-    assert not (machine.data / "process-2").exists()
+    assert (machine.data / "process-2/node.json").exists(), "only the operator deletes data"
     assert numbers(machine) == list(range(50))

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import argparse
 import os
-import shutil
 import sys
-from contextlib import closing
-from pathlib import Path
 
 from themis_server.cli.attach import stop_when_unused
 from themis_server.cli.sources import load_config
 from themis_server.cli.systemd import SUPERVISOR_FD
 from themis_server.config import ConfigError, Node
-from themis_server.config.processes import is_removed, stored_processes
+from themis_server.config.processes import stored_processes
 from themis_server.errors import StartRefusedError
 from themis_server.ids import process_label, process_name
 from themis_server.security.preflight import check_tls_files
@@ -47,10 +44,7 @@ def run(arguments: argparse.Namespace) -> int:
 
 
 def _check_stored_processes(node: Node) -> None:
-    """Delete the directories of removed processes that are left out; any other may hold the only copy of a shard."""
-    for number in stored_processes(node.data_path):
-        if number > node.processes and is_removed(path := node.data_path / process_label(number)):
-            _delete_removed(path)
+    """Refuse to leave out a process that the cluster has not removed: it may hold the only copy of a shard."""
     last = max(stored_processes(node.data_path), default=1)
     if last > node.processes:
         raise StartRefusedError(
@@ -58,18 +52,3 @@ def _check_stored_processes(node: Node) -> None:
             f"--processes {last}. To run fewer, then run `themis-admin remove-node {process_name(node.id, last)} "
             f"--wait`, and restart. If that was done, delete {node.data_path / process_label(last)}"
         )
-
-
-def _delete_removed(path: Path) -> None:
-    """The identity and the marker go last, so that the next start completes an interrupted deletion."""
-    from themis_server.storage.directory import DataDirectory, DataDirectoryError
-
-    try:
-        with closing(DataDirectory(path)):
-            for inner in path.iterdir():
-                if inner.is_dir() and not inner.is_symlink():
-                    shutil.rmtree(inner)
-            (path / "node.json").unlink()
-            shutil.rmtree(path)
-    except (DataDirectoryError, OSError) as error:
-        raise StartRefusedError(f"{path} belongs to a removed process, but cannot be deleted: {error}") from error

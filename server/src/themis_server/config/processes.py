@@ -49,9 +49,9 @@ def process_settings(config: Config, number: int, machine_bytes: int) -> dict[st
 
 
 def stored_processes(data_path: Path) -> list[int]:
-    """Return the numbers of the further processes that have data in a directory."""
-    labels = (PROCESS_LABEL.fullmatch(path.parent.name) for path in data_path.glob("process-*/node.json"))
-    return sorted(int(label[1]) for label in labels if label)
+    """Return the numbers of the further processes that have a data directory and are not known to be removed."""
+    paths = [path.parent for path in data_path.glob("process-*/node.json") if not is_removed(path.parent)]
+    return sorted(int(label[1]) for path in paths if (label := PROCESS_LABEL.fullmatch(path.name)))
 
 
 def is_removed(data_path: Path) -> bool:
