@@ -176,6 +176,12 @@ def test_config_print_shows_the_effective_configuration(
     assert "count = 3  # from command line" in printed
 
 
+def test_set_takes_the_setting_that_has_no_section(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["config", "print", "--set", "defaults=0.7"]) == 0
+
+    assert tomllib.loads(capsys.readouterr().out)["defaults"] == "0.7"
+
+
 def test_config_print_of_defaults_ignores_every_source(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
