@@ -61,7 +61,8 @@ export function offeredKey(error: unknown): string | null {
 function keyOf(document: Record<string, unknown>, described: CollectionSchema): string | null {
   const { schema, primary_key: columns, generated } = described;
   const properties = schema["properties"] as Record<string, { default?: unknown } | undefined> | undefined;
-  const defaultOf = (name: string) => (Object.hasOwn(generated, name) ? undefined : properties?.[name]?.default);
+  const defaultOf = (name: string): unknown =>
+    Object.hasOwn(generated, name) ? undefined : properties?.[name]?.default;
   const values = columns.map((name) => (Object.hasOwn(document, name) ? document[name] : defaultOf(name)));
   if (!values.every((value) => typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value))) {
     return null;
