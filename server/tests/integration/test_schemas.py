@@ -62,6 +62,15 @@ def test_a_row_has_the_key_that_its_values_make(shop: Asking) -> None:
     assert rules(reply) == {("sku", "primary_key")}
 
 
+def test_a_refusal_does_not_blame_the_key_that_an_insert_has_tried(shop: Asking) -> None:
+    wrong = {"sku": "TEA-2", "price": -1}
+    for key, is_blamed in [("0b0e6f5c-3c1d-4d0e-9a51-5d3f6f1c2a77", False), ("other", True)]:
+        reply = shop.client.call("putByKey", wrong, at={**AT, "key": key}, expect="schema_violation")
+        assert rules(reply) == {("price", "minimum"), ("sku", "primary_key")}
+        assert "/price" in reply.json()["detail"]
+        assert ("write it under that key" in reply.json()["detail"]) == is_blamed
+
+
 def test_batches_say_it_for_each_item(shop: Asking) -> None:
     urn = shop.client.call("insertEntity", {"sku": "B-1", "price": 1}, at=AT, expect=201).json()["urn"]
     items = [{"urn": urn, "doc": {"sku": "B-1", "price": price}} for price in (2, -2, 3)]

@@ -92,8 +92,12 @@ def _preparation(write: Write, now_ms: int, bytes_max: int, *, is_update: bool) 
 
 def _accept(collection: Collection, schema: Schema, write: Write, prepared: PreparedDocument) -> Write:
     document, name, violations = prepared
-    if len(violations) == 1 and violations[0].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
-        _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
+    if violations and violations[-1].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
+        if len(violations) == 1:
+            _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
+        if not write.name:
+            # An SDK's insert tries a UUID first, so its caller chose no key. The SDKs still read that violation.
+            _raise_violations(violations, collection, "", violations[:-1])
     _raise_violations(violations, collection, write.name)
     if document is write.document and name == write.name:
         return write
@@ -170,14 +174,22 @@ def _too_large(bytes_max: int) -> ThemisServerError:
     )
 
 
-def _raise_violations(violations: list[Violation], collection: Collection, name: str, /, **fields: str) -> None:
+def _raise_violations(
+    violations: list[Violation],
+    collection: Collection,
+    name: str,
+    in_message: list[Violation] | None = None,
+    /,
+    **fields: str,
+) -> None:
     if not violations:
         return
+    shown = in_message or violations
     subject = f"{collection.name}/{name}" if name else f"a document of {collection.name}"
     first = "; ".join(
-        [f"{violation.pointer or 'the document'}: {violation.message}" for violation in violations[:_REPORTED_MAX]]
+        [f"{violation.pointer or 'the document'}: {violation.message}" for violation in shown[:_REPORTED_MAX]]
     )
-    more = f", and {len(violations) - _REPORTED_MAX} more" if len(violations) > _REPORTED_MAX else ""
+    more = f", and {len(shown) - _REPORTED_MAX} more" if len(shown) > _REPORTED_MAX else ""
     raise ThemisServerError(
         ErrorCode.SCHEMA_VIOLATION,
         f"{subject} does not conform to the schema of its collection: {first}{more}",
