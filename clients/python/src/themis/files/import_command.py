@@ -35,6 +35,17 @@ database, with its keys and indexes, into a namespace."""
 _EXIT_AMBIGUOUS: Final = 2
 
 
+class _LastCollection(argparse.Action):
+    """Warns of a repeated flag. It is no error, because scripts may override an earlier value."""
+
+    def __call__(
+        self, parser: argparse.ArgumentParser, namespace: argparse.Namespace, values: object, flag: str | None = None
+    ) -> None:
+        if (earlier := getattr(namespace, self.dest)) not in (None, values):
+            print(f"Warning: {flag} takes one name, so {earlier} is ignored in favor of {values}.", file=sys.stderr)
+        setattr(namespace, self.dest, values)
+
+
 def add_flags(parser: argparse.ArgumentParser) -> None:
     """Add the command's flags to the parser."""
     parser.add_argument(
@@ -46,6 +57,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "-c",
         "--collection",
+        action=_LastCollection,
         metavar="NAME",
         help="target collection, created if missing; for a database, the one to import",
     )
