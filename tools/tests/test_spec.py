@@ -53,14 +53,16 @@ _OF_RESHARDING = (
 
 
 def test_every_write_takes_an_idempotency_key_and_may_be_a_replay(spec: Spec) -> None:
-    """Except agents' lines, resharding, key rotation, managing queries, and `multiplex`, whose parts have the keys."""
+    """Except agents' lines, resharding, key rotation, managing queries, and `multiplex`, whose parts have the keys.
+
+    A load needs none either: repeating it creates nothing twice.
+    """
+    keyless = (*_OF_AGENTS, *_OF_RESHARDING, "adminRotateKey", "multiplex", "loadEntities")
     for operation in spec.api.operations:
         takes_key = "Idempotency-Key" in [parameter.name for parameter in operation.parameters]
         writes = not operation.idempotent and operation.method != "GET"
         writes = writes and (operation.tag != QUERIES or operation.operation_id in ("queryAql", "startQuery"))
-        assert takes_key == (
-            writes and operation.operation_id not in (*_OF_AGENTS, *_OF_RESHARDING, "adminRotateKey", "multiplex")
-        ), operation.operation_id
+        assert takes_key == (writes and operation.operation_id not in keyless), operation.operation_id
         replayed = any(header.name == "Idempotency-Replayed" for header in operation.success.headers)
         assert replayed == takes_key, operation.operation_id
 
