@@ -62,11 +62,22 @@ def test_only_different_formats_warn(rest: str) -> None:
 @pytest.mark.parametrize("bound", ["@t", "CONCAT(@t, '')"])
 def test_a_date_warns_only_where_it_is_on_the_wrong_side_of_its_midnight(bound: str, end: str) -> None:
     wrong = [(DATE, operator, midnight) for operator in (">=", "<", "==") for midnight in (SHORT, LOCAL)]
+    wrong += [(midnight, operator, DATE) for operator in ("<=", ">", "==") for midnight in (SHORT, LOCAL)]
     right = [(DATE, ">", SHORT), (DATE, "<=", SHORT), (SHORT, ">=", DATE), (SHORT, "<", DATE)]
     for stored, operator, other in [*wrong, *right, (DATE, ">=", "2026-05-04T00:00:01.000Z")]:
         for number, (store, options) in enumerate(_stores(stored, other)):
             output = run_query(f"FOR s IN sales FILTER s.at {operator} {bound} {end}", store, {"t": other}, **options)
             assert bool(output.warnings) == ((stored, operator, other) in wrong), (stored, operator, other, number)
+
+
+@pytest.mark.parametrize(("stored", "other"), [(LOCAL, DATE), (DATE, LOCAL), (DATE, DATE)])
+@pytest.mark.parametrize(
+    "rest", ["FOR d IN days FOR s IN sales FILTER s.at == d.at", "FOR s IN sales FILTER s.at IN [@t]"]
+)
+def test_a_date_that_misses_its_midnight_in_a_join_or_a_list_warns(rest: str, stored: str, other: str) -> None:
+    for number, (store, options) in enumerate(_stores(stored, other)):
+        output = run_query(f"{rest} RETURN s", store, {"t": other} if "@t" in rest else {}, **options)
+        assert bool(output.warnings) == (stored != other), number
 
 
 def test_a_right_result_does_not_fail_on_a_warning() -> None:

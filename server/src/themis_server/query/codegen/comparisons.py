@@ -11,7 +11,7 @@ from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
-from themis_server.query.values.timestamps import other_lengths
+from themis_server.query.values.timestamps import other_lengths, other_or_midnight_lengths
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.expressions import ExpressionWriter
@@ -57,7 +57,7 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
             return _with_constant(write, _MIRRORED[operator], right, left)
     if operator in ("IN", "NOT IN") and isinstance(right, Array):
         literals = [item.value for item in right.items if isinstance(item, Literal)]
-        if len(literals) == len(right.items) and not any(map(other_lengths, literals)):
+        if len(literals) == len(right.items) and not any(map(other_or_midnight_lengths, literals)):
             return _in_literals(write, operator, left, literals)
     if operator in ("IN", "NOT IN"):
         return _membership(write, operator, left, right)
@@ -174,9 +174,10 @@ def _constant_kind(node: Node) -> str | None:
 
 def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant: Node) -> str:
     kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
-    if kind != "str" or (isinstance(constant, Literal) and not other_lengths(constant.value)):
+    lengths_of = other_lengths if operator in ("<", ">=") else other_or_midnight_lengths
+    if kind != "str" or (isinstance(constant, Literal) and not lengths_of(constant.value)):
         return _compare_as(write, kind, operator, value, other)
-    (value, again), lengths = _named(write, value), write.once(f"other_lengths({other})")
+    (value, again), lengths = _named(write, value), write.once(f"{lengths_of.__name__}({other})")
     tests = [lengths, f"{value}.__class__ is str"]
     if value != again:
         tests.reverse()  # the assignment must not be skipped

@@ -14,7 +14,7 @@ from themis_server.query.execution.spilled_table import Entry, SpilledTable, ent
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection, Predicate
-from themis_server.query.values.timestamps import check_equality, other_lengths
+from themis_server.query.values.timestamps import check_equality, other_or_midnight_lengths
 
 _PACKED_KEYS: Final = 1024
 
@@ -32,7 +32,7 @@ class _TimestampTable(Table):
 
     @classmethod
     def wrap(cls, run: Run, table: Table) -> Table:
-        return cls(run, table) if any(map(other_lengths, _sample_key(table))) else table
+        return cls(run, table) if any(map(other_or_midnight_lengths, _sample_key(table))) else table
 
     def get(self, key: Any, default: Any = None) -> Any:
         return self[key] if key in self else default  # noqa: SIM401

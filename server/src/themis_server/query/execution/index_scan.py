@@ -26,6 +26,7 @@ from themis_server.query.execution.numeric_strings import (
     check_ordering,
     compare_operands,
     excluded_mismatch,
+    midnight_mismatches,
     mismatches,
 )
 from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
@@ -35,7 +36,7 @@ from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
-from themis_server.query.values.timestamps import check_equality, other_lengths, other_spellings
+from themis_server.query.values.timestamps import check_equality, is_date, other_lengths, other_spellings
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import attributes, exact_json
 from themis_server.storage.pages import Pair, paged
@@ -266,7 +267,8 @@ class IndexScanner:
         ranges = [span for some in exact for span in some or ()]
         # Only their documents tell whether these entries match, or deserve a warning.
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
-        for mismatch in mismatches(lookups[0][2], lookups[-1][3]):
+        low, high = lookups[0][2], lookups[-1][3]
+        for mismatch in mismatches(low, high) + midnight_mismatches(low, high):
             doubtful += mismatch.spans(index, equal) or ()
         for others in _counterparts(equal):
             doubtful += spans_of(index, others, None, None) or ()
@@ -298,9 +300,8 @@ class IndexScanner:
         bounded, names = parse_field(index.fields[len(equal)]), index.attributes
         read = attributes.reader(names)
         for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
-            check_ordering(
-                self.run, field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
-            )
+            operands = field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
+            check_ordering(self.run, *(operands[::-1] if is_date(mismatch.bound) else operands))
         return True
 
     def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:

@@ -22,7 +22,7 @@ from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
 from themis_server.query.values.durations import duration_seconds
 from themis_server.query.values.order import compare
-from themis_server.query.values.timestamps import check_timestamps, misordered_ranges
+from themis_server.query.values.timestamps import check_timestamps, is_date, midnights, misordered_ranges
 
 _CHARACTERS_SHOWN: Final = 40
 _PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
@@ -143,8 +143,15 @@ class TypeMismatch(NamedTuple):
 
 def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
     """Return the values to warn of when they are compared with any of some bounds."""
-    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in bounds if bound is not None]
+    others = [bound for bound in bounds if bound is not None and not is_date(bound.value)]
+    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in others]
     return list({one.ranges: one for one in found if one is not None}.values())
+
+
+def midnight_mismatches(low: Bound | None, high: Bound | None) -> list[TypeMismatch]:
+    """Return the midnights that `> date` wrongly includes, and that `<= date` wrongly leaves out."""
+    bounds = [bound for bound, is_open in ((low, True), (high, False)) if bound and bound.is_open is is_open]
+    return [TypeMismatch(bound.value, (midnights(bound.value),)) for bound in bounds if is_date(bound.value)]
 
 
 def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
@@ -165,4 +172,4 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
         return TypeMismatch(high.value, others)
     if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
         return TypeMismatch(low.value, (_ALL_NUMBERS,))
-    return None
+    return next(iter(midnight_mismatches(None, high)), None)

@@ -40,6 +40,21 @@ def other_lengths(value: Any) -> tuple[int, ...]:
     return (*_OTHER_LENGTHS[len(value)], _DATE_END) if _is_midnight(value) else _OTHER_LENGTHS[len(value)]
 
 
+def is_date(value: Any) -> bool:
+    """Whether a value is a date without a time."""
+    return value.__class__ is str and len(value) == _DATE_END and _DATE.fullmatch(value) is not None
+
+
+def other_or_midnight_lengths(value: Any) -> tuple[int, ...]:
+    """Like `other_lengths`, and for a date those of its midnight, which `==`, `<=` and `>` get wrong."""
+    return _SHORT if is_date(value) else other_lengths(value)
+
+
+def midnights(date: str) -> tuple[str, str]:
+    """Return the start of a day without and with a zone."""
+    return f"{date}{_MIDNIGHT}", f"{date}{_MIDNIGHT}Z"
+
+
 def split_instant(value: Any) -> tuple[str, str] | None:
     """Return the text of a timestamp in UTC up to its milliseconds, and six more digits; None for any other value."""
     if not other_lengths(value) or value[-1] != "Z":
@@ -103,7 +118,7 @@ def check_sort_column(run: Run, sample: Any, values: Iterable[Any]) -> None:
 def other_spellings(value: Any) -> tuple[str, ...]:
     """Return a timestamp with the other number of digits, with or without its zone, and as a date if it is midnight."""
     if not other_lengths(value):
-        return ()
+        return midnights(value) if is_date(value) else ()
     local, zone = (value[:-1], "Z") if value[-1] == "Z" else (value, "")
     other_digits = local + _NO_FINER_DIGITS if len(value) in _SHORT else local[:_MILLISECONDS_END]
     spellings = other_digits + zone, local if zone else f"{local}Z"
@@ -115,7 +130,7 @@ def misordered_ranges(bound: Any, *, with_prefixes: bool) -> tuple[tuple[str, st
 
     The bound's prefixes, which lack its zone or its time of day, are on the wrong side only for `>=` and `<`.
     """
-    if not (spellings := other_spellings(bound)):
+    if is_date(bound) or not (spellings := other_spellings(bound)):
         return ()
     if len(bound) in _LONG:
         return tuple([(other, other) for other in sorted(spellings) if with_prefixes or other != bound[:-1]])
