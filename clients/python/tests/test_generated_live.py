@@ -122,6 +122,16 @@ def test_every_write_path_generates_values(
         assert not key or row["_key"] == ",".join(str(row[one]).replace(",", "%2C") for one in key)
 
 
+def test_an_import_says_that_rows_without_their_key_get_new_ones(db: Database, tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    create(db, ["id"])
+
+    for rows, is_warned in (([{"id": 9}], False), ([{"id": 8}, {"n": 1}], True)):
+        import_file(db, rows)
+        assert ("importing it again stores them twice" in capsys.readouterr().err) == is_warned
+
+
 def test_given_values_stay_and_a_key_supplies_its_own(db: Database) -> None:
     create(db, ["id"])
     rows = db.collection("t")
@@ -193,7 +203,9 @@ def test_a_large_load_takes_its_numbers_in_blocks(db: Database, path: str, is_co
     create(db, ["id"], is_constrained=is_constrained)
     db.admin.create_collection("_sequences", "document", change_feed=True)
     PATHS[path](db, [{"n": n} for n in range(12_000)])
-    (counts,) = db.query("FOR r IN t COLLECT AGGREGATE a = COUNT_DISTINCT(r.id), b = COUNT_DISTINCT(r.number) RETURN [a, b]")
+    (counts,) = db.query(
+        "FOR r IN t COLLECT AGGREGATE a = COUNT_DISTINCT(r.id), b = COUNT_DISTINCT(r.number) RETURN [a, b]"
+    )
     assert counts == [12_000, 12_000]
     assert len(list(db.changes("_sequences", since="start", follow=False))) < 100
 

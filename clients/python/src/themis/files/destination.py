@@ -126,6 +126,11 @@ def prepare_destination(
     elif collection.model == "timeseries" and suggested != "timeseries" and definition is None:
         notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
     constraints = Constraints.fetch(client, collection.name)
+    if lacking := [one for one in constraints.generated_key if any(row.get(one) is None for row in first)]:
+        notes.append(
+            f"its rows lack {lacking[0]}, so they get new keys: importing it again stores them twice, and so may "
+            "resuming for the last batches before an interruption"
+        )
     primary_key = ((schema or wanted.schema or constraints) if is_new else constraints).primary_key
     if key_columns.is_primary and key_columns.key != list(primary_key):
         found = f"with the primary key ({', '.join(primary_key)})" if primary_key else "without a primary key"
