@@ -163,7 +163,7 @@ class FileImporter:
             except UnpublishedError as error:
                 print(escape_controls(f"{source.name}: starting over, row by row: {error}"), file=sys.stderr)
                 del rows.notes[notes_shown:]
-                if rejects_bytes is not None:
+                if rejects is not None and rejects_bytes is not None:
                     os.truncate(rejects, rejects_bytes)
                 counts = run.store(may_stage=False)
         for note in rows.notes[notes_shown:]:  # notes added while loading
