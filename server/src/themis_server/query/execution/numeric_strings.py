@@ -172,4 +172,6 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
         return TypeMismatch(high.value, others)
     if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
         return TypeMismatch(low.value, (_ALL_NUMBERS,))
-    return next(iter(midnight_mismatches(None, high)), None)
+    if high is not None and not high.is_open and is_date(high.value):
+        return TypeMismatch(high.value, (midnights(high.value),))
+    return None

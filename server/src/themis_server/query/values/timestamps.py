@@ -47,6 +47,8 @@ def is_date(value: Any) -> bool:
 
 def other_or_midnight_lengths(value: Any) -> tuple[int, ...]:
     """Like `other_lengths`, and for a date those of its midnight, which `==`, `<=` and `>` get wrong."""
+    if value.__class__ is not str or len(value) not in TIMESTAMP_LENGTHS:
+        return ()
     return _SHORT if is_date(value) else other_lengths(value)
 
 
@@ -117,6 +119,8 @@ def check_sort_column(run: Run, sample: Any, values: Iterable[Any]) -> None:
 
 def other_spellings(value: Any) -> tuple[str, ...]:
     """Return a timestamp with the other number of digits, with or without its zone, and as a date if it is midnight."""
+    if value.__class__ is not str or len(value) not in TIMESTAMP_LENGTHS:
+        return ()
     if not other_lengths(value):
         return midnights(value) if is_date(value) else ()
     local, zone = (value[:-1], "Z") if value[-1] == "Z" else (value, "")
@@ -130,7 +134,7 @@ def misordered_ranges(bound: Any, *, with_prefixes: bool) -> tuple[tuple[str, st
 
     The bound's prefixes, which lack its zone or its time of day, are on the wrong side only for `>=` and `<`.
     """
-    if is_date(bound) or not (spellings := other_spellings(bound)):
+    if not (spellings := other_spellings(bound)) or len(bound) == _DATE_END:
         return ()
     if len(bound) in _LONG:
         return tuple([(other, other) for other in sorted(spellings) if with_prefixes or other != bound[:-1]])
