@@ -348,6 +348,14 @@
   cases:
   - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
 
+- name: schema-change-creates-namespace
+  about: "A schema change creates its namespace for anybody."
+  file: themis_server/api/handlers/schema_changes.py
+  find: "await self._gateway.resolver.require_namespace(call.principal, namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
+
 - name: all-databases-shown
   about: "SHOW DATABASES has foreign namespaces."
   file: themis_server/api/handlers/influxql.py

@@ -250,6 +250,7 @@ def test_a_namespace_is_created_only_by_an_admin_of_all(tenants: Tenants) -> Non
     for method, path, body in (
         ("PUT", f"/entity/{urn('later')}", {}),
         ("POST", "/namespaces/later/collections", {"name": "docs", "model": "document"}),
+        ("POST", "/namespaces/later/schema-changes", {"collections": [{"name": "docs", "model": "document"}]}),
         (
             "POST",
             "/namespaces/later/graphs",
