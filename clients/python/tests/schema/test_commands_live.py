@@ -78,7 +78,7 @@ def test_a_file_is_dumped_as_it_was_applied_and_other_spellings_are_no_change(pr
         ("    model: graph", "", 16, "value is missing"),
         ("NEW.total > 0", "NEW.total >", 21, ""),
         ("NEW.total > 0", "! NEW.free", 21, "in quotes"),
-        ("created: now", "created: today", 23, "now, uuid"),
+        ("created: now", "created: tomorrow", 23, "now_without_zone"),
         ("references: customers", "references: customer", 25, "did you mean customers?"),
         (" references: customers,", "", 25, "needs the key references"),
         ("[customer]", "[customer, b]", 25, "one field for each"),
