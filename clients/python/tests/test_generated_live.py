@@ -132,6 +132,19 @@ def test_an_import_says_that_rows_without_their_key_get_new_ones(db: Database, t
         assert ("importing it again stores them twice" in capsys.readouterr().err) == is_warned
 
 
+def test_an_import_of_rows_without_their_key_does_not_resume(db: Database, tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    monkeypatch.setattr("themis.files.checkpoint.Checkpoint.delete", lambda checkpoint: checkpoint.flush())
+    create(db, ["id"])
+    import_file(db, [{"n": 1}, {"n": 2}])
+
+    target = ["--collection=t", f"--url={db.client.endpoints[0]}", f"--namespace={db.namespace}"]
+    assert main(["import", "rows.jsonl", *target]) == 1
+    assert "cannot resume" in capsys.readouterr().err
+    assert db.query("RETURN LENGTH(t)") == [2]
+
+
 def test_given_values_stay_and_a_key_supplies_its_own(db: Database) -> None:
     create(db, ["id"])
     rows = db.collection("t")

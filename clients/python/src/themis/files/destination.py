@@ -60,6 +60,7 @@ class Destination(NamedTuple):
         is_new: Whether the import created it.
         definition: The definition of the exported collection, if it applies to a new one.
         notes: Remarks to show before rows are stored.
+        is_repeatable: Whether a row that is stored again gets the same key.
     """
 
     collection: Collection
@@ -68,6 +69,7 @@ class Destination(NamedTuple):
     definition: Sidecar | None
     notes: list[str]
     constraints: Constraints
+    is_repeatable: bool = True
 
     @property
     def model(self) -> Model:
@@ -127,15 +129,12 @@ def prepare_destination(
         notes.append("its rows are stored as documents: points need the columns _time, tags.NAME and fields.NAME")
     constraints = Constraints.fetch(client, collection.name)
     if lacking := [one for one in constraints.generated_key if any(row.get(one) is None for row in first)]:
-        notes.append(
-            f"its rows lack {lacking[0]}, so they get new keys: importing it again stores them twice, and so may "
-            "resuming for the last batches before an interruption"
-        )
+        notes.append(f"its rows lack {lacking[0]}, so they get new keys: importing it again stores them twice")
     primary_key = ((schema or wanted.schema or constraints) if is_new else constraints).primary_key
     if key_columns.is_primary and key_columns.key != list(primary_key):
         found = f"with the primary key ({', '.join(primary_key)})" if primary_key else "without a primary key"
         raise FileError(f"{name} already exists {found}: import into a new collection, or without --primary-key")
-    return Destination(collection, is_new, list(primary_key), definition, notes, constraints)
+    return Destination(collection, is_new, list(primary_key), definition, notes, constraints, not lacking)
 
 
 def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:

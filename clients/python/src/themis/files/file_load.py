@@ -18,6 +18,7 @@ from themis.files.checkpoint import Checkpoint, state_path
 from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import Sidecar
 from themis.files.destination import Destination, KeyColumns, prepare_destination
+from themis.files.errors import FileError
 from themis.files.loading import ImportCounts, build_batch, load
 from themis.files.pieces import PieceLoader, encode_batch, load_entities
 from themis.files.reader import RejectedRow, RowReader
@@ -90,6 +91,11 @@ class FileLoad:
         if options.restart:
             checkpoint.restart()
         done, _ = checkpoint.read()
+        if done and not destination.is_repeatable:
+            raise FileError(
+                f"The import of {source.name} was interrupted after row {done:,} and cannot resume: its rows get new "
+                "keys, so some could be stored twice. Remove the rows that it stored, and pass --restart."
+            )
         if done:
             print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
         progress = Progress(source.name, source.fraction_read)
