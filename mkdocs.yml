@@ -292,3 +292,7 @@ nav:
       - 0055 Statistics are read on demand: adr/0055-statistics-are-read-on-demand.md
       - 0058 One shard orders a namespace's change images: adr/0058-one-shard-orders-change-images.md
       - 0060 Background work is paced by the delay of requests: adr/0060-background-work-is-paced-by-request-delay.md
+      - 0061 One registry runs all jobs: adr/0061-one-registry-runs-all-jobs.md
+      - 0062 Bulk data travels as sorted runs: adr/0062-bulk-data-travels-as-sorted-runs.md
+      - 0063 A script is one query plan: adr/0063-a-script-is-one-plan.md
+      - 0064 Nodes with seeds wait for init: adr/0064-nodes-with-seeds-wait-for-init.md
