@@ -77,7 +77,6 @@ _FAILOVER: Final = QuotedRow(
 )
 _READ: Final = "read a 200-byte document"
 _WRITE: Final = "durable write, three nodes"
-_TPCH: Final = "22 queries derived from TPC-H, {} caches (elapsed time)"
 COMPARISONS: Final = (
     Comparison(_READ, "etcd's JSON gateway", "peers", peers.READS.format(peer=Etcd.name), is_throughput=True),
     Comparison(_READ, "PostgreSQL", "peers", peers.READS.format(peer=Postgres.name), is_throughput=True),
@@ -86,8 +85,12 @@ COMPARISONS: Final = (
     Comparison(
         "large sorts, groups and joins", "PostgreSQL", "large", [large.COST.format(query=query.name) for query in READS]
     ),
-    Comparison(_TPCH.format("warm"), "PostgreSQL on jsonb", "query-tpch", query_tpch.WARM),
-    Comparison(_TPCH.format("cold"), "PostgreSQL on jsonb", "query-tpch", query_tpch.COLD),
+    Comparison(
+        "queries derived from TPC-H, warm to cold caches (elapsed time)",
+        "PostgreSQL on jsonb",
+        "query-tpch",
+        [query_tpch.WARM, query_tpch.COLD],
+    ),
     Comparison("full-text search tasks", "tantivy, without a server", "models-search", tasks.MEAN),
     Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
     Comparison("graph tasks", "Kuzu or NetworkX, without a server", "models-graphs", tasks.MEAN),
@@ -115,19 +118,15 @@ COMPARISONS: Final = (
         tpcc.THROUGHPUT.format(placement="colocated"),
         is_throughput=True,
     ),
-    *(
-        Comparison(
-            f"{workload}, encrypted at rest",
-            "itself, unencrypted",
-            "encryption",
-            encryption.RATIO.format(workload=name),
-            is_throughput=True,
-        )
-        for workload, name in (
-            ("cached read", encryption.READS),
-            ("uncached read", encryption.UNCACHED_READS),
-            ("durable write", encryption.WRITES),
-        )
+    Comparison(
+        "reads and writes, encrypted at rest",
+        "itself, unencrypted",
+        "encryption",
+        [
+            encryption.RATIO.format(workload=name)
+            for name in (encryption.READS, encryption.UNCACHED_READS, encryption.WRITES)
+        ],
+        is_throughput=True,
     ),
 )
 HEADLINE: Final = (
@@ -151,10 +150,21 @@ CLUSTER: Final = (
 
 
 def headline(results: Mapping[str, ScenarioRecord]) -> str:
-    """Return the tables of the README."""
-    head = ("workload", "compared with", "relative CPU time (lower is better)", "ThemisDB is")
-    compared = report.table(head, [row.cells(results.get(row.scenario)) for row in COMPARISONS])
-    return report.paragraphs(compared, _quote(HEADLINE, results), _provenance((*COMPARISONS, *HEADLINE), results))
+    """Return the tables of the README. Their rows come from many runs, so each names its release."""
+    found = [(row, results.get(row.scenario)) for row in COMPARISONS]
+    quoted = [(row, results.get(row.scenario)) for row in HEADLINE]
+    machines = dict.fromkeys(report.processor(record) for _, record in (*found, *quoted) if record)
+    return report.paragraphs(
+        report.table(
+            ("workload", "compared with", "relative CPU time (lower is better)", "ThemisDB is", "release"),
+            [(*row.cells(record), _release(record)) for row, record in found],
+        ),
+        report.table(
+            ("workload", "result", "release"),
+            [(row.workload, row.result(record), _release(record)) for row, record in quoted],
+        ),
+        f"Machines: {'; '.join(machines)}." if machines else "",
+    )
 
 
 def cluster(results: Mapping[str, ScenarioRecord]) -> str:
@@ -209,12 +219,19 @@ def _run_row(record: ScenarioRecord) -> tuple[str, ...]:
     )
 
 
+def _release(record: ScenarioRecord | None) -> str:
+    if record is None:
+        return ""
+    release = record.revision.release if record.revision and record.revision.release else "not recorded"
+    return f"{release}, failed run" if record.failure else release
+
+
 def _quote(rows: Sequence[QuotedRow], results: Mapping[str, ScenarioRecord]) -> str:
     cells = [(row.workload, row.result(results.get(row.scenario))) for row in rows]
     return report.table(("workload", "result"), cells)
 
 
-def _provenance(rows: Sequence[QuotedRow | Comparison], results: Mapping[str, ScenarioRecord]) -> str:
+def _provenance(rows: Sequence[QuotedRow], results: Mapping[str, ScenarioRecord]) -> str:
     return report.provenance([record for name, record in results.items() if any(row.scenario == name for row in rows)])
 
 

@@ -67,7 +67,7 @@ def test_a_run_continues_after_a_failure_and_keeps_its_results_when_interrupted(
     assert measured.revision == MeasuredCommit(
         git(checkout, "rev-parse", "HEAD"), False, __version__.rpartition(".")[0]
     )
-    assert "| 123,000 points per CPU-second |" in (checkout / "README.md").read_text()
+    assert f"| 123,000 points per CPU-second | {measured.revision.release} |" in (checkout / "README.md").read_text()
     assert revision.current(checkout) == measured.revision
 
 
