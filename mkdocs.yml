@@ -177,6 +177,7 @@ nav:
       - reference/documents.md
       - reference/schemas.md
       - reference/indexes.md
+      - reference/search.md
       - reference/time-series.md
       - reference/files.md
       - reference/access.md

@@ -92,7 +92,7 @@ def test_letter_case_does_not_depend_on_the_unicode_version(monkeypatch):
 
 
 def test_the_sdk_and_the_manual_know_every_function():
-    manual = (Path(__file__).parents[5] / "docs/develop/expression-indexes.md").read_text()
+    manual = (Path(__file__).parents[5] / "docs/reference/indexes.md").read_text()
     assert [name for name in ALLOWED_FUNCTIONS if f"`{name}`" not in manual] == []
     assert [call for call in CALLS if not has_expressions(None, [call.lower()])] == []
 
