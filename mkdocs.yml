@@ -194,6 +194,7 @@ nav:
       - Backup format: reference/backup-format.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
+      - reference/log-events.md
       - Commands: reference/cli.md
       - Python SDK: reference/python.md
       - JavaScript SDK: reference/javascript.md
