@@ -8045,6 +8045,11 @@ components:
           description: References to documents of the same namespace, which must exist.
           maxItems: 32
           items: {$ref: '#/components/schemas/ForeignKeyDefinition'}
+        primary_key_index:
+          type: boolean
+          description: |
+            Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the collection then has the index
+            `_primary_key`, which is not listed. By default, a key that has been served stays so; otherwise the setting `catalog.primary_key_index` decides.
     ForeignKeyDefinition:
       type: object
       description: |
@@ -8141,6 +8146,7 @@ components:
           type: array
           description: Its foreign keys; missing if there are none.
           items: {$ref: '#/components/schemas/ForeignKey'}
+        primary_key_index: {type: boolean, description: Whether the primary key is to be indexed; missing if the schema does not say.}
     Violation:
       type: object
       description: One schema violation in a document.

@@ -25,6 +25,7 @@ _COPIES: Final = {
         "CollectionSchema",
         """\
     builder.primaryKey = current.primaryKey();
+    builder.primaryKeyIndex = current.primaryKeyIndex();
     builder.checks = current.checks();
     builder.generated = current.generated();
     List<ForeignKey> keys = current.foreignKeys();

@@ -22,15 +22,19 @@ type Rules = Api["CollectionSchema"];
 const SCHEMA = "/namespaces/{namespace}/collections/{collection}/schema";
 const BLANK = { schema: { type: "object", properties: {}, required: [] }, primary_key: [], checks: {}, generated: {} };
 
-function formatSchema(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys">): string {
-    const { schema, primary_key, checks, generated } = rules;
+function formatSchema(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys" | "primary_key_index">): string {
+    const { schema, primary_key, primary_key_index, checks, generated } = rules;
     const foreign_keys = rules.foreign_keys?.map(({ name, fields, references, on_delete }) => ({
         name,
         fields,
         references,
         on_delete,
     }));
-    const keys = { ...(primary_key.length > 0 && { primary_key }), ...(foreign_keys && { foreign_keys }) };
+    const keys = {
+        ...(primary_key.length > 0 && { primary_key }),
+        ...(primary_key_index !== undefined && { primary_key_index }),
+        ...(foreign_keys && { foreign_keys }),
+    };
     return indented(stringify({ schema, ...keys, checks, generated }));
 }
 

@@ -65,8 +65,9 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "adminFinalizeUpgrade", "commitSchemaChange", "createDownsamplingRule",
-    "dropDownsamplingRule", "getReady?caught_up", "getSchemaChange", "listDownsamplingRules",
-    "listSchemaChanges", "loadEntities", "search", "startSchemaChange",
+    "adminFinalizeUpgrade", "checkSchema/primary_key_index", "commitSchemaChange",
+    "createDownsamplingRule", "dropDownsamplingRule", "getReady?caught_up", "getSchemaChange",
+    "listDownsamplingRules", "listSchemaChanges", "loadEntities", "search",
+    "setSchema/primary_key_index", "startSchemaChange",
   ],
 };

@@ -609,6 +609,14 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
 
   /** References to documents of the same namespace, which must exist. */
   readonly foreignKeys?: readonly (ForeignKeyDefinition | ForeignKey)[] | undefined;
+
+  /**
+   * Whether the primary key also serves ranges, order and prefixes. Unless
+   * another index begins with it, the collection then has the index
+   * `_primary_key`, which is not listed. By default, a key that has been served
+   * stays so; otherwise the setting `catalog.primary_key_index` decides.
+   */
+  readonly primaryKeyIndex?: boolean | undefined;
 }
 
 /** Options of `startSchemaChange`. */
@@ -2133,6 +2141,7 @@ export abstract class OperationMethods {
       "checks",
       "generated",
       "foreignKeys",
+      "primaryKeyIndex",
     ]);
     return invoke(this.#core, "setSchema", isCollectionSchema, options, {
       path: { collection: checkName(collection, "collection") },
@@ -2142,6 +2151,7 @@ export abstract class OperationMethods {
         checks: options.checks,
         generated: options.generated,
         foreign_keys: options.foreignKeys,
+        primary_key_index: options.primaryKeyIndex,
       },
     });
   }

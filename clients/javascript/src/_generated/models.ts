@@ -2105,6 +2105,14 @@ export interface CollectionSchemaChange {
 
   /** References to documents of the same namespace, which must exist. */
   readonly foreign_keys?: readonly ForeignKeyDefinition[];
+
+  /**
+   * Whether the primary key also serves ranges, order and prefixes. Unless
+   * another index begins with it, the collection then has the index
+   * `_primary_key`, which is not listed. By default, a key that has been served
+   * stays so; otherwise the setting `catalog.primary_key_index` decides.
+   */
+  readonly primary_key_index?: boolean;
 }
 
 /** A foreign key of a schema. */
@@ -2162,6 +2170,12 @@ export interface CollectionSchema {
 
   /** Its foreign keys; missing if there are none. */
   readonly foreign_keys?: readonly ForeignKey[];
+
+  /**
+   * Whether the primary key is to be indexed; missing if the schema does not
+   * say.
+   */
+  readonly primary_key_index?: boolean;
 }
 
 /** A page of collections. */

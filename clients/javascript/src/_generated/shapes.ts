@@ -523,6 +523,7 @@ export const isCollectionSchema: Shape<CollectionSchema> = record<CollectionSche
   violating: list(text),
   created_at: text,
   foreign_keys: optional(list(isForeignKey)),
+  primary_key_index: optional(flag),
 });
 
 export const isShardCount: Shape<ShardCount> = record<ShardCount>({

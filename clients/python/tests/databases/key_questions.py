@@ -73,3 +73,13 @@ def excess_reads(source: Any, db: ThemisClient) -> dict[str, int]:
         assert answer == list(map(list, source.execute(sql))), aql
         excess[aql] = answer.stats.documents_scanned + answer.stats.documents_looked_up - len(answer)
     return excess
+
+
+def declare_tables(source: Any, db: ThemisClient, **options: Any) -> None:
+    """Create the tables as a user would, with no index but what their primary keys bring."""
+    for table, columns in _COLUMNS.items():
+        names = columns.replace("r.", "").split(", ")
+        db.create_collection(table, "relational")
+        db.set_schema(table, {}, primary_key=names[:-1], **options)
+        rows = source.execute(f"SELECT {columns} FROM {table} r")
+        db.collection(table).put_many([dict(zip(names, row, strict=True)) for row in rows])

@@ -37,6 +37,7 @@ class Recommendation(NamedTuple):
 RECOMMENDATIONS: Final = {
     "limits.waiting_requests_max": Recommendation(128, "overload protection"),
     "cluster.auto_finalize": Recommendation(False, "rollback of a complete upgrade"),
+    "catalog.primary_key_index": Recommendation(True, "ranges and order on primary keys"),
     "memory.kill_workers_at": Recommendation(0.9, "protection from a container's memory limit"),
 }
 """All that `defaults = "0.7"` changes. Once that release is out, a further change needs a new value of `defaults`."""

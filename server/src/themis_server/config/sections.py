@@ -547,6 +547,10 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Literal["hashed", "colocated"],
         Meta(description="The placement of a new namespace that names none, also one created by a first write."),
     ] = "hashed"
+    primary_key_index: Annotated[
+        bool,
+        Meta(description="The default of `primary_key_index` for the schemas that are set in a finalized cluster."),
+    ] = False
 
 
 class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

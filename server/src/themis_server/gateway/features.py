@@ -27,6 +27,7 @@ class Feature(Enum):
     DOWNSAMPLING_RULES = "downsampling rules", "0.7"
     SCHEMA_CHANGES = "staged schema changes", "0.7"
     GENERATORS = "generators other than now and uuid", "0.7"
+    PRIMARY_KEY_INDEX = "the option primary_key_index", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
 
 

@@ -18,8 +18,8 @@ from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.maintenance.new_indexes import NewIndexes
 from themis_server.maintenance.routed_indexes import builder
 from themis_server.maintenance.routed_indexes.targets import handle_of
-from themis_server.metadata import exclusions, indexes
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata import exclusions, indexes, key_index
+from themis_server.metadata.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.foreign_key_changes import check_index_drop
 from themis_server.shard.index_build import IndexBuilder
@@ -77,7 +77,7 @@ class IndexBuildResumer(Resumer):
         self._stepping, self._polling = asyncio.Semaphore(_PARALLEL_MAX), asyncio.Semaphore(_PARALLEL_MAX)
         self._catalog_lock = asyncio.Lock()
         self._unbuilt: dict[int, list[Job]] = {}
-        """By collection, the jobs for its unfinished claims and copies."""
+        """By collection, the jobs for unfinished claims and copies, and for the successors of an implicit index."""
         self._new = NewIndexes(catalog, self._is_built_here, clock)
         self._changed = set(catalog.by_id)
         catalog.subscribers.append(self._changed)
@@ -100,8 +100,8 @@ class IndexBuildResumer(Resumer):
             if (collection := self._catalog.by_id.get(collection_id)) is not None:
                 self._new.observe(collection)
                 routed = [index for index in (*collection.unique, *collection.global_indexes) if not index.is_staged]
-                if unbuilt := [self._job(collection, index) for index in routed if not index.is_built]:
-                    self._unbuilt[collection_id] = unbuilt
+                if unbuilt := [*[index for index in routed if not index.is_built], *self._successors(collection)]:
+                    self._unbuilt[collection_id] = [self._job(collection, index) for index in unbuilt]
         for jobs in self._unbuilt.values():
             yield from jobs
         for collection_id, number in (*self._local.unfinished(), *self._searches.unfinished()):
@@ -121,6 +121,7 @@ class IndexBuildResumer(Resumer):
             if index.is_built:
                 async with self._polling:
                     if await self._measure(execution, collection, index) == 1:
+                        await self._drop_implicit(collection, index)
                         return
                     await execution.sleep(_MEASURE_EVERY_S)
                 continue
@@ -139,6 +140,17 @@ class IndexBuildResumer(Resumer):
                 await execution.checkpoint()
         raise JobCanceledError("the index was dropped, or its collection was dropped, truncated or converted")
 
+    def _successors(self, collection: Collection) -> list[IndexRecord]:
+        if collection.record.staged_for:  # a restore or a conversion expects the indexes that it has created
+            return []
+        return key_index.successors(indexes.record_of(self._catalog, collection.id))
+
+    async def _drop_implicit(self, collection: Collection, ready: IndexRecord) -> None:
+        """Drop the index of the primary key if a ready one serves the same queries."""
+        implicit = key_index.implicit_index(indexes.record_of(self._catalog, collection.id))
+        if implicit is not None and ready in self._successors(collection):
+            await indexes.drop(self._catalog, collection, implicit.name, NO_EXTRAS)
+
     def can_pause(self, job: Job) -> bool:
         """Whether it is a build of its own. Writers wait for one after a recovery, or within a conversion."""
         found = self._find(job)
@@ -152,7 +164,7 @@ class IndexBuildResumer(Resumer):
     def can_cancel(self, job: Job) -> bool:
         """Whether it is the build that the creation of its index began."""
         return (found := self._find(job)) is None or (
-            not _is_part_of_other_work(*found) and bool(job.payload.get(_IS_FIRST))
+            not (_is_part_of_other_work(*found) or found[1].is_implicit) and bool(job.payload.get(_IS_FIRST))
         )
 
     async def steer(self, job: Job, action: JobAction) -> None:
@@ -162,6 +174,11 @@ class IndexBuildResumer(Resumer):
         collection, index = found
         if _is_part_of_other_work(collection, index):
             raise job_conflict(f"the job {job.id} is part of a restore, a conversion or a recovery; wait for it")
+        if index.is_implicit:
+            raise job_conflict(
+                f"cannot cancel the job {job.id}: its index serves the primary key; "
+                "pause the job, or set the schema with primary_key_index false"
+            )
         if not self.can_cancel(job):
             raise job_conflict(
                 f"cannot cancel the job {job.id}: it rebuilds the existing index {index.name}; "

@@ -13,6 +13,7 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.schema.backfill import Backfill
 from themis_server.storage.placement import slot_of
 
+PERSISTENT = "persistent"
 GEO = "geo"
 """The type name of a geospatial index."""
 VECTOR = "vector"
@@ -302,6 +303,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """Whether a schema change has yet to publish it. Writers maintain it, and only that change builds it."""
     backfill: Backfill | None = None
     """Until that has ended, the claims of a unique index are those of the documents as they will be."""
+    is_implicit: bool = False
+    """Whether nobody has declared it: it serves the primary key (see `key_index`)."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -352,10 +355,12 @@ class IndexesRecord(msgspec.Struct, frozen=True):
 
     next_number: int = 1
     indexes: tuple[IndexRecord, ...] = ()
+    key_fields: tuple[str, ...] = ()
+    """The attributes of the primary key, if some index must begin with them."""
 
     def published(self) -> IndexesRecord:
         """Return it without the staged indexes."""
-        return IndexesRecord(self.next_number, tuple([index for index in self.indexes if not index.is_staged]))
+        return msgspec.structs.replace(self, indexes=tuple([index for index in self.indexes if not index.is_staged]))
 
 
 class Indexes(NamedTuple):

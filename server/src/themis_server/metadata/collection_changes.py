@@ -15,7 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata import exclusions, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog_keys import collection_key, indexes_key, schema_key
-from themis_server.metadata.catalog_records import ChangeLog, CollectionRecord, IndexesRecord, PendingFence
+from themis_server.metadata.catalog_records import ChangeLog, CollectionRecord, PendingFence
 from themis_server.metadata.foreign_key_changes import check_rename, check_truncate
 from themis_server.metadata.store import FREES_SPACE, Delete, Put
 from themis_server.statemachine.change_log import ORIGIN
@@ -51,7 +51,7 @@ async def truncate(
     operations: list[Put | Delete] = [*taken.puts]
     if defined is not None:
         emptied = tuple([indexes.emptied(index, ids) for index in defined.record.indexes])
-        operations.append(_put(indexes_key(empty), IndexesRecord(defined.record.next_number, emptied)))
+        operations.append(_put(indexes_key(empty), replace(defined.record, indexes=emptied)))
     if collection.schema is not None:
         operations.append(_put(schema_key(empty), collection.schema.record))
     operations += [_put(key, record), *[operation for operation in drops if operation.key != key], FREES_SPACE]

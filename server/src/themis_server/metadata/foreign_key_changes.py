@@ -14,24 +14,23 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes
+from themis_server.metadata import indexes, key_index
 from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog_keys import collection_key, indexes_key, namespace_key, schema_key
-from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
+from themis_server.metadata.catalog_records import PERSISTENT, IndexesRecord, IndexRecord
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.metadata.graphs import GraphRecord
 from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord
 from themis_server.metadata.store import Put
 from themis_server.storage.references import EDGE_ENDPOINTS
 
-_PERSISTENT: Final = "persistent"
 _NAME_STEM_MAX: Final = 59
 """Leaves room for a number within the 63 characters of a name."""
 _LISTED_MAX: Final = 10
 
 
 class _Change:
-    """The comparisons and puts of a change that adds foreign keys."""
+    """The comparisons and puts of a change that adds foreign keys or changes a primary key."""
 
     def __init__(self, catalog: Catalog, namespace: str, now_ms: int) -> None:
         self._catalog = catalog
@@ -39,6 +38,7 @@ class _Change:
         self._now_ms = now_ms
         self._compares = {namespace_key(namespace): self._namespace.revision}
         self._indexes: dict[str, IndexesRecord] = {}
+        self._adds_keys = False
 
     def collection(self, name: str) -> Collection:
         """Return a collection, which must stay as it is until the change commits."""
@@ -50,18 +50,29 @@ class _Change:
 
     def index(self, collection: Collection, fields: tuple[str, ...], name: str) -> int:
         """Return the number of an ordinary index on these fields; add one if there is none."""
-        key, cached = indexes_key(collection), self._catalog.indexes.get(collection.id)
-        self._compares[key] = 0 if cached is None else cached.revision
-        record = self._indexes.get(key) or (IndexesRecord() if cached is None else cached.record)
+        key, record = indexes_key(collection), self._indexes_of(collection)
+        self._adds_keys = True
         if (index := supporting_index(record.indexes, fields)) is None:
             index = new_supporting_index(record, fields, name, self._now_ms)
             self._indexes[key] = replace(record, next_number=index.number + 1, indexes=(*record.indexes, index))
         return index.number
 
+    def serve_key(self, collection: Collection, fields: tuple[str, ...]) -> None:
+        """Set `IndexesRecord.key_fields`, once the foreign keys have their indexes."""
+        if fields != indexes.record_of(self._catalog, collection.id).key_fields:
+            record = replace(self._indexes_of(collection), key_fields=fields)
+            self._indexes[indexes_key(collection)] = key_index.completed(record, self._now_ms)
+
+    def _indexes_of(self, collection: Collection) -> IndexesRecord:
+        key, cached = indexes_key(collection), self._catalog.indexes.get(collection.id)
+        self._compares[key] = 0 if cached is None else cached.revision
+        return self._indexes.get(key) or (IndexesRecord() if cached is None else cached.record)
+
     def extras(self) -> TransactionExtras:
         """Return the additions to the catalog transaction."""
-        records = {**self._indexes, namespace_key(self._namespace.name): self._namespace.record}
-        puts = [Put(key, msgspec.json.encode(record)) for key, record in records.items()]
+        puts = [Put(key, msgspec.json.encode(record)) for key, record in self._indexes.items()]
+        if self._adds_keys:
+            puts.append(Put(namespace_key(self._namespace.name), msgspec.json.encode(self._namespace.record)))
         return TransactionExtras(self._compares, tuple(puts))
 
 
@@ -78,7 +89,8 @@ def supporting_index(candidates: Iterable[IndexRecord], fields: tuple[str, ...])
     """Return the first index by which a foreign key on some fields can find its children."""
     for index in candidates:
         # A unique index loses its entries if its build fails.
-        if index.fields == fields and index.type == _PERSISTENT and index.uniqueness is None and not index.where:
+        is_plain = index.type == PERSISTENT and index.uniqueness is None and not index.where
+        if index.fields == fields and is_plain and not index.is_implicit:
             return index
     return None
 
@@ -89,13 +101,15 @@ def new_supporting_index(record: IndexesRecord, fields: tuple[str, ...], name: s
     taken = {index.name for index in record.indexes}
     candidates = (f"{name[:_NAME_STEM_MAX]}_{number}" if number > 1 else name for number in count(1))
     name = next(candidate for candidate in candidates if candidate not in taken)
-    return IndexRecord(record.next_number, name, _PERSISTENT, fields, False, now_ms)
+    return IndexRecord(record.next_number, name, PERSISTENT, fields, False, now_ms)
 
 
 def plan_schema(
-    catalog: Catalog, collection: Collection, record: SchemaRecord
+    catalog: Catalog, collection: Collection, record: SchemaRecord, *, indexes_primary_key: bool = False
 ) -> tuple[SchemaRecord, TransactionExtras]:
-    """Complete a collection's next schema with the referenced fields and the indexes of its foreign keys.
+    """Complete a collection's next schema with the referenced fields and the indexes of its keys.
+
+    `indexes_primary_key` is the default for a schema that does not say.
 
     Raises:
         ThemisServerError: invalid_body, collection_not_found, collection_model_mismatch, index_limit;
@@ -105,14 +119,14 @@ def plan_schema(
     refuse_if_needed(f"the primary key of {collection.name!r} cannot be changed", dependents)
     had_keys = collection.schema is not None and collection.schema.record.is_fenced
     record = replace(record, is_fenced=had_keys or bool(record.foreign_keys))
-    if not record.foreign_keys:
-        return record, _unchanged(catalog, collection)
     change, keys = _Change(catalog, collection.namespace, record.created_ms), []
     for position, key in enumerate(record.foreign_keys):
         parent = change.collection(key.references)
         stored = () if parent.schema is None else parent.schema.primary_key
         key = referring_to(key, record.primary_key if parent.id == collection.id else stored, position)
         keys.append(replace(key, index=change.index(collection, key.fields, key.name)))
+    current = indexes.record_of(catalog, collection.id)
+    change.serve_key(collection, key_index.fields_for(record, current, by_default=indexes_primary_key))
     return replace(record, foreign_keys=tuple(keys)), change.extras()
 
 
@@ -177,7 +191,13 @@ def check_rename(catalog: Catalog, collection: Collection) -> TransactionExtras:
 
 
 def check_index_drop(catalog: Catalog, collection: Collection, index: IndexRecord) -> TransactionExtras:
-    """Raise required_by_constraint if a foreign key finds its children by an index."""
+    """Raise required_by_constraint if an index is implicit, or a foreign key finds its children by it."""
+    if index.is_implicit:
+        raise ThemisServerError(
+            ErrorCode.REQUIRED_BY_CONSTRAINT,
+            f"the index {index.name!r} cannot be dropped: it serves the primary key of {collection.name!r}; set the "
+            "schema with primary_key_index false instead",
+        )
     keys = [key for key in catalog.foreign_keys.by_child.get(collection.id, ()) if key.index == index.number]
     refuse_if_needed(f"the index {index.name!r} cannot be dropped", keys)
     return _unchanged(catalog, collection)

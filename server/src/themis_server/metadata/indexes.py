@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.metadata import key_index
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, begin_removal
 from themis_server.metadata.catalog_keys import collection_key, indexes_key
 from themis_server.metadata.catalog_records import BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
@@ -82,7 +83,7 @@ def find_identical(catalog: Catalog, collection: Collection, definition: IndexRe
                 ErrorCode.INDEX_EXISTS,
                 f"collection {collection.name!r} already has {kind} {index.name!r}, on {', '.join(index.index.labels)}"
                 f"{index.where and ' where '}{index.where}; "
-                "choose another name, or drop that index",
+                f"choose another name{'' if index.is_implicit else ', or drop that index'}",
             )
     return None
 
@@ -167,7 +168,7 @@ async def create(
         catalog, collection, [msgspec.structs.replace(definition, number=record.next_number)]
     )
     # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
-    stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index)))
+    stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index), record.key_fields))
     await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts], extras(index))
     return index
 
@@ -182,7 +183,7 @@ def require_supported(index: IndexRecord, model: str) -> None:
 
 def require_room(existing: Sequence[IndexRecord], *, is_global: bool = False) -> None:
     """Raise index_limit if a collection can have no further index."""
-    if len(existing) >= INDEXES_MAX:
+    if sum([not one.is_implicit for one in existing]) >= INDEXES_MAX:
         raise ThemisServerError(
             ErrorCode.INDEX_LIMIT, f"a collection has at most {INDEXES_MAX} indexes", limit=INDEXES_MAX
         )
@@ -199,7 +200,7 @@ async def recreate(catalog: Catalog, collection: Collection, record: IndexesReco
         unbuilt.append(_without_ids(index) if index.failure else _unbuilt(index, _RESTORE if was_enforced else ""))
     created, taken = await _with_ids(catalog, collection, unbuilt)
     compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, **taken.compares}
-    puts = [_put(collection, IndexesRecord(record.next_number, tuple(created))), *taken.puts]
+    puts = [_put(collection, msgspec.structs.replace(record, indexes=tuple(created))), *taken.puts]
     await catalog.commit(compares, puts, NO_EXTRAS)
 
 
@@ -250,7 +251,8 @@ async def _replace(
     replaced = [new if index.number == old.number else index for index in record.indexes]
     removed = [number for number in old.hidden_ids if new is None or number not in new.hidden_ids]
     puts = [begin_removal(number, collection.id if old.routes else 0) for number in removed]
-    stored = _put(collection, IndexesRecord(record.next_number, tuple(filter(None, replaced))))
+    record = msgspec.structs.replace(record, indexes=tuple(filter(None, replaced)))
+    stored = _put(collection, key_index.completed(record, old.created_ms))
     # A node may see part of a revision. It must not miss the removals of a drop, or pass a build's fence too early.
     ops: list[Put | Delete] = [*puts, stored, FREES_SPACE] if new is None else [stored, *puts]
     await catalog.commit(_unchanged(catalog, collection), ops, extras, is_upkeep=new is not None)

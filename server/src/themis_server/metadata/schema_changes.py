@@ -61,6 +61,8 @@ class StagedCollection(msgspec.Struct, frozen=True, omit_defaults=True):
     is_validated: bool = False
     """Whether its documents must satisfy `schema`."""
     dropped_indexes: tuple[int, ...] = ()
+    key_fields: tuple[str, ...] = ()
+    """See `IndexesRecord`."""
     search_indexes: tuple[IndexRecord, ...] = ()
     """The new ones. They are not staged, because a search would use their analyzers."""
     backfill: Backfill | None = None

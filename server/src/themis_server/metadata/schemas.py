@@ -86,6 +86,8 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     """Whether the collection has or had foreign keys, so that each revision needs a write fence."""
     exact_schema: str = ""
     """The JSON of `schema`, if it has numbers whose digits a double does not keep."""
+    primary_key_index: bool | msgspec.UnsetType = msgspec.UNSET
+    """As it was declared; `key_index.fields_for` decides."""
 
 
 class _Check(NamedTuple):

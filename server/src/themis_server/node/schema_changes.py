@@ -1,4 +1,4 @@
-"""Builds the components that run schema changes."""
+"""Builds the components that set schemas and run schema changes."""
 
 from __future__ import annotations
 
@@ -20,18 +20,20 @@ if TYPE_CHECKING:
     from themis_server.node.services import Components
 
 
-def build_schema_changes(
+def build_schema_handlers(
     components: Components,
     gateway: Gateway,
     changes: CatalogChanges,
     searches: SearchStatus,
     indexes: IndexHandlers,
-    schemas: SchemaHandlers,
-) -> SchemaChangeHandlers:
+) -> tuple[SchemaHandlers, SchemaChangeHandlers]:
     """Build and connect them."""
     config, clock = components.config, components.clock
-    records = ChangeRecords(gateway, clock, NamespaceOptions(config.catalog.auto_create_collections))
+    strict_json, indexes_keys = config.limits.strict_json, config.catalog.primary_key_index
+    schemas = SchemaHandlers(gateway, changes, clock, strict_json=strict_json, indexes_primary_keys=indexes_keys)
+    namespace_defaults = NamespaceOptions(config.catalog.auto_create_collections)
+    records = ChangeRecords(gateway, clock, namespace_defaults, indexes_primary_keys=indexes_keys)
     steps = ChangeSteps(gateway, changes, records, searches, clock)
     gateway.jobs.register(SchemaChangeResumer(components.catalog, steps, records))
-    parser = RequestParser(indexes, schemas, clock, strict_json=config.limits.strict_json)
-    return SchemaChangeHandlers(gateway, changes, records, parser)
+    parser = RequestParser(indexes, schemas, clock, strict_json=strict_json)
+    return schemas, SchemaChangeHandlers(gateway, changes, records, parser)

@@ -41,7 +41,6 @@ from themis_server.api.handlers.loads import LoadHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
-from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.api.handlers.search import SearchHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
@@ -121,7 +120,7 @@ from themis_server.node.job_metrics import watch_jobs
 from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
-from themis_server.node.schema_changes import build_schema_changes
+from themis_server.node.schema_changes import build_schema_handlers
 from themis_server.node.shard_jobs import build_shard_jobs
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.node.upgrade_gate import gated
@@ -356,8 +355,7 @@ def build_services(components: Components) -> Services:
         indexes := IndexHandlers(
             gateway, changes, verifier, shard_jobs.builds, search_status, clock, strict_json=limits.strict_json
         ),
-        schemas := SchemaHandlers(gateway, changes, clock, strict_json=limits.strict_json),
-        build_schema_changes(components, gateway, changes, search_status.of, indexes, schemas),
+        *build_schema_handlers(components, gateway, changes, search_status.of, indexes),
         SystemHandlers(
             components.topology,
             components.standing,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes
+from themis_server.metadata import indexes, key_index
 from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
 from themis_server.metadata.foreign_key_changes import new_supporting_index, supporting_index
 from themis_server.schema.backfill import Backfill
@@ -15,11 +15,12 @@ class IndexPlan:
     """`wanted` are the indexes that the collection has after the publication."""
 
     def __init__(self, existing: IndexesRecord, model: str, now_ms: int, *, keeps_all: bool) -> None:
+        self._stored = existing
         self._existing = existing.indexes
         self._next_number = existing.next_number
         self._model = model
         self._now_ms = now_ms
-        self.wanted = list(existing.indexes) if keeps_all else []
+        self.wanted = [one for one in existing.indexes if keeps_all and not one.is_implicit]
 
     def declare(self, index: IndexRecord) -> None:
         """Keep an identical index that holds, or stage a new one; raises invalid_body or index_limit."""
@@ -38,7 +39,7 @@ class IndexPlan:
     def keep(self, name: str) -> None:
         """Keep the index of a name, if there is one, because its successor is refused."""
         if all([one.name != name for one in self.wanted]):
-            self.wanted += [one for one in self._existing if one.name == name]
+            self.wanted += [one for one in self._existing if one.name == name and not one.is_implicit]
 
     def support(self, fields: tuple[str, ...], name: str) -> int:
         """Return the number of the index for a foreign key, which is kept or added if need be; raises index_limit."""
@@ -51,6 +52,16 @@ class IndexPlan:
                 self.wanted.append(one)
                 return one.number
         return self._add(new)
+
+    def serve_key(self, fields: tuple[str, ...]) -> None:
+        """Keep or add an implicit index, unless another one serves these fields. After all other indexes."""
+        if not fields or key_index.serving(self.wanted, fields):
+            return
+        new = key_index.new_index(self.wanted, 0, fields, self._now_ms)
+        if (kept := next((one for one in self._existing if indexes.is_same(one, new)), None)) is None:
+            self._add(new)
+        else:
+            self.wanted.append(kept)
 
     def anticipate(self, backfill: Backfill) -> None:
         """Stage the unique indexes on the attributes of a backfill anew, so that they reserve its values."""
@@ -79,4 +90,4 @@ class IndexPlan:
     def staged(self) -> IndexesRecord:
         """The indexes that the collection has until then."""
         added = [one for one in self.wanted if one not in self._existing and not one.is_search]
-        return IndexesRecord(self._next_number, (*self._existing, *added))
+        return replace(self._stored, next_number=self._next_number, indexes=(*self._existing, *added))

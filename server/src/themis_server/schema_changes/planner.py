@@ -10,7 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch
-from themis_server.metadata import exclusions, indexes
+from themis_server.metadata import exclusions, indexes, key_index
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CollectionOptions, IndexesRecord
 from themis_server.metadata.collection import SEQUENCES
@@ -67,6 +67,8 @@ class Planner:
         ids: Iterator[int],
         now_ms: int,
         loaded: Sequence[StagedCollection] = (),
+        *,
+        indexes_primary_keys: bool,
     ) -> None:
         self._catalog = catalog
         self._namespace = namespace
@@ -74,6 +76,7 @@ class Planner:
         self._change_id = change_id
         self._new_ids = ids
         self._now_ms = now_ms
+        self._indexes_primary_keys = indexes_primary_keys
         self._loaded = {one.name: one for one in loaded}
         self._drafts: dict[str, _Draft] = {}
         self._dropped: list[str] = []
@@ -214,14 +217,22 @@ class Planner:
         backfill = self._backfill(schema, old) if is_validated and draft.live and not omissions.is_lenient else None
         if backfill is not None:
             draft.indexes.anticipate(backfill)
+        draft.indexes.serve_key(key_fields := self._key_fields(draft, schema))
         return replace(
             staged,
             backfill=backfill,
             schema=schema if is_needed else None,
             is_validated=is_validated,
             dropped_indexes=draft.indexes.dropped,
+            key_fields=key_fields,
             search_indexes=draft.indexes.search_indexes,
         )
+
+    def _key_fields(self, draft: _Draft, schema: SchemaRecord) -> tuple[str, ...]:
+        current = indexes.record_of(self._catalog, draft.staged.id)
+        if draft.wanted.schema is None:
+            return current.key_fields
+        return key_index.fields_for(schema, current, by_default=self._indexes_primary_keys)
 
     def _backfill(self, schema: SchemaRecord, old: SchemaRecord | None) -> Backfill | None:
         """A schema that is set again unchanged may be violated, so then any required attribute may be missing."""

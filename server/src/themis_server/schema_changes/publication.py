@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from themis_server.backup import drops
 from themis_server.backup.definitions import describe_drop
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes
+from themis_server.metadata import indexes, key_index
 from themis_server.metadata.catalog import Catalog, Collection, begin_removal, stored_ids
 from themis_server.metadata.catalog_keys import COLLECTIONS, collection_key, indexes_key, namespace_key, schema_key
 from themis_server.metadata.catalog_records import PendingFence
@@ -152,9 +152,13 @@ class Publication:
                 self._obsolete += index.hidden_ids
             elif not index.is_staged or index.failure is None:
                 kept.append(replace(index, is_staged=False))
-        if tuple(kept) != stored.indexes:
+        # The index that was to serve the primary key may have failed, in a lenient change.
+        published = key_index.completed(
+            replace(stored, indexes=tuple(kept), key_fields=staged.key_fields), self._now_ms
+        )
+        if published != stored:
             self.compares[indexes_key(collection)] = 0 if cached is None else cached.revision
-            self.operations.append(_put(indexes_key(collection), replace(stored, indexes=tuple(kept))))
+            self.operations.append(_put(indexes_key(collection), published))
         if staged.schema is not None:
             put = _put(schema_key(collection), staged.schema)
             # The revision tells the shards of a new parent too.

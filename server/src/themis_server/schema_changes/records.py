@@ -46,11 +46,19 @@ _encode: Final = msgspec.json.Encoder().encode
 class ChangeRecords:
     """Every method raises metadata_conflict if what it has read from the catalog is outdated. Event loop only."""
 
-    def __init__(self, gateway: Gateway, clock: Clock, namespace_defaults: NamespaceOptions) -> None:
+    def __init__(
+        self,
+        gateway: Gateway,
+        clock: Clock,
+        namespace_defaults: NamespaceOptions,
+        *,
+        indexes_primary_keys: bool = False,
+    ) -> None:
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._clock = clock
         self._namespace_defaults = namespace_defaults
+        self._indexes_primary_keys = indexes_primary_keys
 
     def find(self, namespace: str, change_id: str) -> SchemaChange | None:
         """Return a change, as this node knows it."""
@@ -109,7 +117,16 @@ class ChangeRecords:
 
     def _plan(self, change: SchemaChange, request: Request, ids: Iterator[int]) -> Plan:
         catalog, name, now_ms = self._catalog, change.namespace, self._clock.unix_ms()
-        plan = Planner(catalog, name, change.name, ids, now_ms, change.record.collections).plan(request)
+        planner = Planner(
+            catalog,
+            name,
+            change.name,
+            ids,
+            now_ms,
+            change.record.collections,
+            indexes_primary_keys=self._indexes_primary_keys,
+        )
+        plan = planner.plan(request)
         require_publishable(catalog, name, plan, self._gateway.writes.commands.limits.atomic_bytes_max)
         self._require_quota(name, plan.record)
         return plan

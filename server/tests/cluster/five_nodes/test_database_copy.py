@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from clients.python.tests.databases.key_questions import TABLES, excess_reads
+from clients.python.tests.databases.key_questions import TABLES, declare_tables, excess_reads
 from server.tests.cluster.harness import Cluster
 from themis import ForeignKeyViolation, ThemisClient
 from themis.cli import main
@@ -78,6 +78,17 @@ def test_primary_keys_keep_their_order_and_their_sequence(cluster: Cluster, tmp_
         new = db.query("FOR r IN orders FILTER r.id > 1400 SORT r.id RETURN r.id")
         assert new == sorted(number for own in numbers for number in own)
         assert (len(new), new[0]) == (25, 1401)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("placement", ["hashed", "colocated"])
+def test_declared_primary_keys_serve_the_same_questions(cluster: Cluster, placement: str) -> None:
+    endpoints = [node.endpoint for node in cluster.nodes]
+    with closing(sqlite3.connect(":memory:")) as source, ThemisClient(endpoints, "shop", 120) as db:
+        source.executescript(TABLES)
+        db.create_namespace("shop", placement=placement)
+        declare_tables(source, db, primary_key_index=True)
+        assert {aql: count for aql, count in excess_reads(source, db).items() if count > 2} == {}
 
 
 @pytest.mark.slow

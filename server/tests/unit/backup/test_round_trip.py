@@ -330,14 +330,14 @@ _COVERED = {
     "ConversionHistory": "first_id min_version former",
     "ChangeLog": "id start events_until recovery",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images",
-    "IndexesRecord": "next_number indexes",
+    "IndexesRecord": "next_number indexes key_fields",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
-    "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill",
+    "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit",
     "Backfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced "
-    "exact_schema",
+    "exact_schema primary_key_index",
     "ForeignKeyRecord": "name fields references referenced_fields on_delete index",
     "GraphRecord": "edges orphans created_ms integrity",
     "EdgeDefinition": "collection begins ends indexes",

@@ -198,6 +198,7 @@ ADDITIONS: Final = {
     ],
     "0.7": [
         "adminFinalizeUpgrade",
+        "checkSchema/primary_key_index",
         "commitSchemaChange",
         "createDownsamplingRule",
         "dropDownsamplingRule",
@@ -207,6 +208,7 @@ ADDITIONS: Final = {
         "listSchemaChanges",
         "loadEntities",
         "search",
+        "setSchema/primary_key_index",
         "startSchemaChange",
     ],
 }

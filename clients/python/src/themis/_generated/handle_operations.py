@@ -483,6 +483,7 @@ class HandleOperations(HandleMethods):
         checks: dict[str, Any] | None = None,
         generated: dict[str, Any] | None = None,
         foreign_keys: Sequence[ForeignKeyDefinition | ForeignKey] | None = None,
+        primary_key_index: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> CollectionSchema:
@@ -501,6 +502,9 @@ class HandleOperations(HandleMethods):
                 in UTC, `uuid` for a new uuid, or `sequence:NAME` for the next number of a sequence. An attribute of the
                 primary key takes its value from the key, if that has one.
             foreign_keys: References to documents of the same namespace, which must exist.
+            primary_key_index: Whether the primary key also serves ranges, order and prefixes. Unless another index
+                begins with it, the collection then has the index `_primary_key`, which is not listed. By default, a key
+                that has been served stays so; otherwise the setting `catalog.primary_key_index` decides.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -517,6 +521,7 @@ class HandleOperations(HandleMethods):
             checks=checks,
             generated=generated,
             foreign_keys=foreign_keys,
+            primary_key_index=primary_key_index,
             collection=self.name,
             namespace=self.namespace,
             idempotency_key=idempotency_key,

@@ -1740,6 +1740,12 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
     foreign_keys: list[ForeignKeyDefinition] | None = None
     """References to documents of the same namespace, which must exist."""
 
+    primary_key_index: bool | None = None
+    """Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the
+    collection then has the index `_primary_key`, which is not listed. By default, a key that has been served
+    stays so; otherwise the setting `catalog.primary_key_index` decides.
+    """
+
 
 class ForeignKey(msgspec.Struct, kw_only=True, frozen=True):
     """A foreign key of a schema."""
@@ -1794,6 +1800,9 @@ class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=
 
     foreign_keys: list[ForeignKey] | None = None
     """Its foreign keys; missing if there are none."""
+
+    primary_key_index: bool | None = None
+    """Whether the primary key is to be indexed; missing if the schema does not say."""
 
 
 class CollectionList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

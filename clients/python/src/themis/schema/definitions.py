@@ -61,6 +61,7 @@ class SchemaDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     checks: dict[str, Any] = {}
     generated: dict[str, Any] = {}
     foreign_keys: list[SavedForeignKey] | None = None
+    primary_key_index: bool | None = None
 
     def arguments(self, collection: str) -> dict[str, Any]:
         """Return the arguments of `set_schema`."""
@@ -69,7 +70,7 @@ class SchemaDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
             for key in self.foreign_keys or ()
         ]
         constraints = {**asdict(self), "foreign_keys": keys}
-        return {name: value for name, value in constraints.items() if value or name == "schema"}
+        return {name: value for name, value in constraints.items() if value or value is False or name == "schema"}
 
 
 class IndexDefinition(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -46,6 +46,7 @@ class _Collection(msgspec.Struct):
     model: Model
     options: dict[str, Any] = {}
     primary_key: list[str] = []
+    primary_key_index: bool | None = None
     schema: dict[str, Any] | None = None
     checks: dict[str, Any] = {}
     generated: dict[str, Any] = {}
@@ -114,7 +115,9 @@ def _collection(value: object, at: Location, custom_keywords: list[str]) -> Coll
                 f"{keyword} is not a JSON Schema keyword; {remedy} List your own under custom_keywords", location
             )
     keys = [_foreign_key(*named) for named in _named(entry.foreign_keys, (*at, "foreign_keys"))]
-    schema = SchemaDefinition(entry.schema or {}, entry.primary_key, entry.checks, entry.generated, keys or None)
+    schema = SchemaDefinition(
+        entry.schema or {}, entry.primary_key, entry.checks, entry.generated, keys or None, entry.primary_key_index
+    )
     return CollectionDefinition(
         entry.model,
         _convert(entry.options, CollectionOptionsChange, (*at, "options")),
@@ -202,6 +205,7 @@ def _collection_entry(definition: NamespaceDefinition, name: str) -> dict[str, A
         collection.model,
         msgspec.to_builtins(collection.options),
         schema.primary_key,
+        schema.primary_key_index,
         schema.schema,
         dict(sorted(schema.checks.items())),
         dict(sorted(schema.generated.items())),
@@ -209,7 +213,9 @@ def _collection_entry(definition: NamespaceDefinition, name: str) -> dict[str, A
         _by_name([_index_entry(index) for index in collection.indexes if index not in implied]),
     )
     is_bare = collection.schema == SchemaDefinition({})
-    return {key: value for key, value in asdict(entry).items() if value or (key == "schema" and is_bare)}
+    return {
+        key: value for key, value in asdict(entry).items() if value or value is False or (key == "schema" and is_bare)
+    }
 
 
 def _index_entry(index: IndexDefinition) -> dict[str, Any]:

@@ -176,6 +176,8 @@ def _members(collection: str, schema: SchemaDefinition | None) -> dict[str, Any]
     keys = [asdict(replace(key, references=key.references or collection)) for key in members["foreign_keys"] or ()]
     if not members["primary_key"]:
         del members["primary_key"]
+    if members["primary_key_index"] is None:
+        del members["primary_key_index"]
     return {**members, "foreign_keys": {key.pop("name"): key for key in keys}}
 
 

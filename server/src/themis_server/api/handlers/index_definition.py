@@ -23,7 +23,7 @@ from themis_server.indexes.secondary.entries import (
     parse_field,
     parse_path,
 )
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog_records import PERSISTENT, IndexRecord
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import field_text, inputs_of, parse_expression, parse_syntax, paths_in
@@ -33,7 +33,6 @@ from themis_server.query.tree import Binary, Call, Literal, Name, Node
 from themis_server.query.walk import nodes
 from themis_server.shard.ttl import TTL
 
-PERSISTENT: Final = "persistent"
 _GLOBAL_SUFFIX: Final = "_global"
 _NAME_MAX: Final = 63
 _HASH_BYTES: Final = 4

@@ -14,7 +14,6 @@ from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_count, decode_body
 from themis_server.api.handlers.index_definition import (
-    PERSISTENT,
     IndexDefinition,
     apparent_expressions,
     definition_of,
@@ -39,7 +38,7 @@ from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, pa
 from themis_server.maintenance.index_builds import IndexBuildResumer
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog_records import GEO, CopyState, IndexRecord, Uniqueness
+from themis_server.metadata.catalog_records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.foreign_key_changes import check_index_drop
 from themis_server.security.rights import Principal
 from themis_server.shard.ttl import TTL
@@ -90,7 +89,8 @@ class IndexHandlers:
         handle = await self._gateway.resolve(
             QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal
         )
-        found = await self._describe(handle, indexes.indexes_of(self._catalog, handle.collection))
+        declared = [one for one in indexes.indexes_of(self._catalog, handle.collection) if not one.is_implicit]
+        found = await self._describe(handle, declared)
         return Response(200, _encode(models.IndexList(items=found)))
 
     async def _describe(self, handle: CollectionHandle, records: Sequence[IndexRecord]) -> list[models.Index]:

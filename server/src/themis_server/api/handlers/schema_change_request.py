@@ -59,6 +59,7 @@ class _Body(msgspec.Struct, forbid_unknown_fields=True):
 class _SchemaParts(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     schema: Raw
     primary_key: list[Raw] = []
+    primary_key_index: bool | UnsetType = UNSET
     generated: dict[str, Raw] = {}
     checks: dict[str, Raw] = {}
     foreign_keys: list[Raw] = []
@@ -135,7 +136,7 @@ class RequestParser:
             parts = decode_body(_parts, raw, strict=False)
             for name in ("generated", "checks", "foreign_keys"):
                 _require_at_most(getattr(parts, name), f"/{name}", _DEFINITIONS_MAX)
-        kept = _SchemaParts(Raw(b"{}"), parts.primary_key)
+        kept = _SchemaParts(Raw(b"{}"), parts.primary_key, parts.primary_key_index)
         record = await self._parse_schema(namespace, wanted, msgspec.json.encode(kept), omissions)
         for kind, name, member, value in _parts_of(parts):
             with omissions.optional(pointer, wanted.name, kind, name):

@@ -20,11 +20,11 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
-from themis_server.metadata import indexes, schema_calls, schemas
+from themis_server.metadata import indexes, key_index, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import GENERATORS, GENERATORS_OF_0_6, is_generator
@@ -53,12 +53,14 @@ class SchemaHandlers:
         clock: Clock,
         *,
         strict_json: bool,
+        indexes_primary_keys: bool = False,
     ) -> None:
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._clock = clock
         self._strict_json = strict_json
+        self._indexes_primary_keys = indexes_primary_keys
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
@@ -88,7 +90,10 @@ class SchemaHandlers:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             schemas.require_supported(collection.record.model)
-            planned, extras = plan_schema(self._catalog, collection, record)
+            # A node of release 0.6 would list an implicit index, and store it as a declared one.
+            is_finalized = is_enabled(Feature.PRIMARY_KEY_INDEX, self._gateway.routing.topology.current)
+            by_default = self._indexes_primary_keys and is_finalized
+            planned, extras = plan_schema(self._catalog, collection, record, indexes_primary_key=by_default)
             status = SchemaStatus(True, False, 0, ())
             outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
             old = None if collection.schema is None else collection.schema.record
@@ -160,7 +165,9 @@ class SchemaHandlers:
             created_ms=self._clock.unix_ms(),
             asserts_formats=False,
             exact_schema=_exact_text(body.schema),
+            primary_key_index=body.primary_key_index,
         )
+        self._check_key_index(record)
         keys = [] if body.foreign_keys is msgspec.UNSET else body.foreign_keys
         # The schema is asked about one document for each field of a foreign key, with an object for each name.
         probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])
@@ -170,6 +177,17 @@ class SchemaHandlers:
             raise _invalid(str(error), error.pointer) from None
         except OffloadLimitError as error:
             raise _invalid(f"compiling takes more than {error}; simplify the schema or its checks", "/schema") from None
+
+    def _check_key_index(self, record: SchemaRecord) -> None:
+        if record.primary_key_index is msgspec.UNSET:
+            return
+        if not record.primary_key:
+            raise _invalid("primary_key_index needs a primary_key; add one, or leave it out", "/primary_key_index")
+        for at, name in enumerate(record.primary_key):
+            if record.primary_key_index and not key_index.is_indexable(name):
+                detail = f"an index would take {name!r} for a path; rename it, or leave out primary_key_index"
+                raise _invalid(detail, f"/primary_key/{at}")
+        self._gateway.require(Feature.PRIMARY_KEY_INDEX)
 
     def _generators(self, raw: msgspec.Raw | msgspec.UnsetType) -> dict[str, str]:
         generators = _string_map(raw, "generated")
@@ -246,4 +264,5 @@ def _schema_model(schema: Schema, status: SchemaStatus, references: ReferenceSta
         violating=sorted({*status.first, *references.first})[:FIRST_MAX],
         foreign_keys=[foreign_key_model(key, references) for key in record.foreign_keys] or None,
         created_at=time_of(record.created_ms),
+        primary_key_index=None if record.primary_key_index is msgspec.UNSET else record.primary_key_index,
     )

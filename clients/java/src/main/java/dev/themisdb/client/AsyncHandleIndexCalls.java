@@ -361,6 +361,7 @@ abstract class AsyncHandleIndexCalls extends AsyncHandleBatchCalls {
     request.member("checks", arguments.checks(), null);
     request.member("generated", arguments.generated(), null);
     request.member("foreign_keys", arguments.foreignKeys(), null);
+    request.member("primary_key_index", arguments.primaryKeyIndex(), null);
     return run(() -> request.send(core(), CollectionSchema.class));
   }
 

@@ -385,6 +385,7 @@ abstract class IndexCalls extends SchemaChangeCalls {
     request.member("checks", arguments.checks(), null);
     request.member("generated", arguments.generated(), null);
     request.member("foreign_keys", arguments.foreignKeys(), null);
+    request.member("primary_key_index", arguments.primaryKeyIndex(), null);
     return run(() -> request.send(core(), CollectionSchema.class));
   }
 

@@ -25,12 +25,14 @@ public final class SetSchemaOptions {
   private final @Nullable ObjectNode checks;
   private final @Nullable ObjectNode generated;
   private final @Nullable List<ForeignKeyDefinition> foreignKeys;
+  private final @Nullable Boolean primaryKeyIndex;
 
   private SetSchemaOptions(Builder builder) {
     primaryKey = builder.primaryKey;
     checks = builder.checks;
     generated = builder.generated;
     foreignKeys = builder.foreignKeys;
+    primaryKeyIndex = builder.primaryKeyIndex;
   }
 
   /**
@@ -51,6 +53,7 @@ public final class SetSchemaOptions {
   public static Builder builder(CollectionSchema current) {
     Builder builder = new Builder();
     builder.primaryKey = current.primaryKey();
+    builder.primaryKeyIndex = current.primaryKeyIndex();
     builder.checks = current.checks();
     builder.generated = current.generated();
     List<ForeignKey> keys = current.foreignKeys();
@@ -110,6 +113,18 @@ public final class SetSchemaOptions {
     return foreignKeys;
   }
 
+  /**
+   * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
+   * with it, the collection then has the index {@code _primary_key}, which is not listed. By
+   * default, a key that has been served stays so; otherwise the setting {@code
+   * catalog.primary_key_index} decides.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean primaryKeyIndex() {
+    return primaryKeyIndex;
+  }
+
   /** A builder for {@link SetSchemaOptions}. */
   public static final class Builder {
 
@@ -117,6 +132,7 @@ public final class SetSchemaOptions {
     private @Nullable ObjectNode checks;
     private @Nullable ObjectNode generated;
     private @Nullable List<ForeignKeyDefinition> foreignKeys;
+    private @Nullable Boolean primaryKeyIndex;
 
     private Builder() {}
 
@@ -165,6 +181,20 @@ public final class SetSchemaOptions {
      */
     public Builder foreignKeys(List<ForeignKeyDefinition> foreignKeys) {
       this.foreignKeys = List.copyOf(foreignKeys);
+      return this;
+    }
+
+    /**
+     * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
+     * with it, the collection then has the index {@code _primary_key}, which is not listed. By
+     * default, a key that has been served stays so; otherwise the setting {@code
+     * catalog.primary_key_index} decides.
+     *
+     * @param primaryKeyIndex the value
+     * @return this builder
+     */
+    public Builder primaryKeyIndex(boolean primaryKeyIndex) {
+      this.primaryKeyIndex = primaryKeyIndex;
       return this;
     }
 

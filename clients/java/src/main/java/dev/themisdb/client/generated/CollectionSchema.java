@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param violating the first 100 of them
  * @param createdAt when the schema was set (RFC 3339)
  * @param foreignKeys its foreign keys; missing if there are none; null if absent
+ * @param primaryKeyIndex whether the primary key is to be indexed; missing if the schema does not
+ *     say; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -43,7 +45,8 @@ public record CollectionSchema(
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
         Instant createdAt,
-    @JsonProperty("foreign_keys") @Nullable List<ForeignKey> foreignKeys) {
+    @JsonProperty("foreign_keys") @Nullable List<ForeignKey> foreignKeys,
+    @JsonProperty("primary_key_index") @Nullable Boolean primaryKeyIndex) {
   /**
    * Validates required fields and copies lists.
    *
@@ -58,6 +61,8 @@ public record CollectionSchema(
    * @param violating the first 100 of them
    * @param createdAt when the schema was set (RFC 3339)
    * @param foreignKeys its foreign keys; missing if there are none; null if absent
+   * @param primaryKeyIndex whether the primary key is to be indexed; missing if the schema does not
+   *     say; null if absent
    */
   public CollectionSchema {
     Objects.requireNonNull(schema, "schema");
@@ -93,6 +98,45 @@ public record CollectionSchema(
       long violations,
       List<String> violating,
       Instant createdAt) {
-    this(schema, primaryKey, checks, generated, state, violations, violating, createdAt, null);
+    this(
+        schema, primaryKey, checks, generated, state, violations, violating, createdAt, null, null);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param schema the JSON Schema
+   * @param primaryKey the attributes that form the key
+   * @param checks named AQL check constraints
+   * @param generated generators for missing attributes
+   * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
+   *     conform, and existing documents are being validated. {@code valid}: all documents conform.
+   *     {@code violated}: some existing ones do not
+   * @param violations how many documents are known not to conform
+   * @param violating the first 100 of them
+   * @param createdAt when the schema was set (RFC 3339)
+   * @param foreignKeys its foreign keys; missing if there are none; null if absent
+   */
+  public CollectionSchema(
+      ObjectNode schema,
+      List<String> primaryKey,
+      ObjectNode checks,
+      ObjectNode generated,
+      String state,
+      long violations,
+      List<String> violating,
+      Instant createdAt,
+      @Nullable List<ForeignKey> foreignKeys) {
+    this(
+        schema,
+        primaryKey,
+        checks,
+        generated,
+        state,
+        violations,
+        violating,
+        createdAt,
+        foreignKeys,
+        null);
   }
 }

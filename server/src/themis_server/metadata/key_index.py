@@ -1,0 +1,76 @@
+"""The index that serves ranges, order and prefixes of a primary key. No I/O.
+
+`IndexesRecord.key_fields` says what must be served. A declared index that begins with those fields does so. Otherwise
+the collection has an implicit one, which listings and limits ignore, so that no tool takes it for a definition.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import count, takewhile
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.indexes.secondary.entries import InvalidField, parse_field, parse_path
+from themis_server.metadata.catalog_records import PERSISTENT, IndexesRecord, IndexRecord
+from themis_server.metadata.schemas import SchemaRecord
+
+_NAME: Final = "_primary_key"
+
+
+def is_indexable(attribute: str) -> bool:
+    """Whether an index field can name a top-level attribute. It would take `a.b` for a path."""
+    try:
+        field = parse_path(attribute)
+    except InvalidField:
+        return False
+    return field.names == (attribute,)
+
+
+def fields_for(schema: SchemaRecord, current: IndexesRecord, *, by_default: bool) -> tuple[str, ...]:
+    """Return `key_fields` under a new schema. One that does not say never takes the index away."""
+    choice = schema.primary_key_index
+    is_wanted = choice if isinstance(choice, bool) else by_default or bool(current.key_fields)
+    return tuple(takewhile(is_indexable, schema.primary_key)) if is_wanted else ()
+
+
+def serving(indexes: Iterable[IndexRecord], fields: tuple[str, ...]) -> list[IndexRecord]:
+    """Return the declared indexes that have every document, in the order of some fields."""
+    return [
+        index
+        for index in indexes
+        if index.type == PERSISTENT and index.fields[: len(fields)] == fields
+        if not (index.is_implicit or index.sparse or index.where or index.failure)
+        if not any([parse_field(field).each for field in index.fields])
+    ]
+
+
+def new_index(siblings: Sequence[IndexRecord], number: int, fields: tuple[str, ...], now_ms: int) -> IndexRecord:
+    """Return an implicit index with a name that is free."""
+    taken = {index.name for index in siblings}
+    name = next(one for one in (f"{_NAME}_{at}" if at > 1 else _NAME for at in count(1)) if one not in taken)
+    return IndexRecord(number, name, PERSISTENT, fields, False, now_ms, is_implicit=True)
+
+
+def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
+    """Return indexes with an implicit one if the key needs it, and without that of an earlier key."""
+    fields = record.key_fields
+    kept = tuple([index for index in record.indexes if not index.is_implicit or index.fields == fields])
+    if not fields or any([index.is_implicit for index in kept]) or serving(kept, fields):
+        return replace(record, indexes=kept)
+    added = new_index(kept, record.next_number, fields, now_ms)
+    return replace(record, next_number=added.number + 1, indexes=(*kept, added))
+
+
+def implicit_index(record: IndexesRecord) -> IndexRecord | None:
+    """Return the published implicit index, if there is one."""
+    return next((index for index in record.indexes if index.is_implicit and not index.is_staged), None)
+
+
+def successors(record: IndexesRecord) -> list[IndexRecord]:
+    """Return the indexes that make the implicit one redundant, as soon as the shards have built their entries."""
+    if (implicit := implicit_index(record)) is None:
+        return []
+    candidates = serving(record.published().indexes, implicit.fields)
+    return [index for index in candidates if index.is_built and index.violation is None]
