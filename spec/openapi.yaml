@@ -133,7 +133,7 @@ x-themis-error-groups:
   $read: [namespace_converting, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout]
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
-  $write: [namespace_converting, idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
+  $write: [namespace_converting, schema_change_conflict, idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict, schema_change_conflict]
   $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
@@ -143,7 +143,7 @@ x-themis-error-groups:
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [namespace_converting, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
+  $item_write: [namespace_converting, schema_change_conflict, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
 
 paths:
   /entity/{urn}:
@@ -822,7 +822,7 @@ paths:
       x-themis-body-limit: transaction
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [run_transaction]}
-      x-themis-errors: [$every, $body, $query, $read, stale_epoch, metadata_unavailable, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, invalid_urn, invalid_name, collection_model_mismatch, invalid_cursor, precondition_failed, query_conflict, entity_not_found, transaction_conflict, transaction_too_large, write_set_unknown, rate_limited]
+      x-themis-errors: [$every, $body, $query, $read, stale_epoch, metadata_unavailable, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, invalid_urn, invalid_name, collection_model_mismatch, invalid_cursor, precondition_failed, query_conflict, entity_not_found, transaction_conflict, transaction_too_large, write_set_unknown, rate_limited, schema_change_conflict]
       requestBody:
         description: The statement, and the transaction so far.
         required: true
@@ -2834,7 +2834,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [append_points]}
-      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       requestBody:
         description: Points of some series, up to 100,000 points and 8 MiB.
         required: true
@@ -2872,7 +2872,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: downsample_points, result: points}
-      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       requestBody:
         description: The source, the windows and the target.
         required: true
@@ -3035,7 +3035,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       parameters:
         - name: bucket
           in: query
@@ -3096,7 +3096,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       parameters:
         - name: db
           in: query
@@ -3376,7 +3376,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       parameters:
         - name: namespace
           in: query

@@ -749,6 +749,8 @@ export class Admin {
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async downsamplePoints(collection: string, into: string, options: DownsamplePointsOptions): Promise<number> {
     return this.#client.downsamplePoints(collection, into, options);
@@ -850,6 +852,8 @@ export class Admin {
    *
    * @param query The AQL query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async startQuery(query: string, options: StartQueryOptions = {}): Promise<DetachedQuery> {
     return this.#client.startQuery(query, options);

@@ -2595,6 +2595,8 @@ export abstract class OperationMethods {
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async downsamplePoints(collection: string, into: string, options: DownsamplePointsOptions): Promise<number> {
     checkOptionNames(options, [
@@ -2795,6 +2797,8 @@ export abstract class OperationMethods {
    *
    * @param query The AQL query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async startQuery(query: string, options: StartQueryOptions = {}): Promise<DetachedQuery> {
     checkOptionNames(options, [
@@ -4379,6 +4383,8 @@ export abstract class HandleOperations {
    * namespace.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
    */
   async downsamplePoints(into: string, options: Omit<DownsamplePointsOptions, "namespace">): Promise<number> {
     return this.client.downsamplePoints(this.name, into, bindOptions(options, { namespace: this.namespace }));

@@ -732,6 +732,8 @@ class AsyncHandleOperations(AsyncHandleMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._client.downsample_points(
             into=into,

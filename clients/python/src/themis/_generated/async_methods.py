@@ -1843,6 +1843,8 @@ class AsyncOperationMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = await self._run(
             call_operation(
@@ -2112,6 +2114,8 @@ class AsyncOperationMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return await self._run(
             call_operation(

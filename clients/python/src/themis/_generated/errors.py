@@ -1014,7 +1014,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=409,
         title="Schema change conflict",
         meaning="The request does not fit an unfinished schema change, or other work on its collections. Nothing was changed.",
-        cause="A schema change holds the collection or graph, or is past the step that was asked for; or a restore or a large delete is unfinished.",
+        cause="A schema change holds the collection or graph, or is past the step that was asked for, such as the loading of a staging collection; or a restore or a large delete is unfinished.",
         remedy="Wait for the job that `detail` names, or cancel it.",
         retryable="no",
     ),

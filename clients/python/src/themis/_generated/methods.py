@@ -1837,6 +1837,8 @@ class OperationMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         answer = self._run(
             call_operation(
@@ -2106,6 +2108,8 @@ class OperationMethods(Methods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
         """
         return self._run(
             call_operation(

@@ -74,7 +74,8 @@ abstract class AsyncHandleSeriesCalls extends AsyncHandleFileCalls {
    * into}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param into the target collection, a different one in the same namespace
    * @param every the window length: {@code 5m}, {@code 1h}, {@code 1d}

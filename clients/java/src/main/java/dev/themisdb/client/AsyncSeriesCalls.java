@@ -84,7 +84,8 @@ abstract class AsyncSeriesCalls extends AsyncJobCalls {
    * into}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
+   * error common to all calls.
    *
    * @param collection a collection of model timeseries
    * @param into the target collection, a different one in the same namespace

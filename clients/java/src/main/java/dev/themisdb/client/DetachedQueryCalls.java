@@ -76,7 +76,8 @@ abstract class DetachedQueryCalls extends FileCalls {
    * <p>Any node reports its status, returns its rows and stops it, by its id. Errors of the query
    * itself appear in its status.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT},
+   * or an error common to all calls.
    *
    * @param query the AQL query
    * @param arguments the optional arguments
