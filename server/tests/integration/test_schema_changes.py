@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from clients.python.tests.schema.project import Project
 from server.tests.process import Fleet, Node, wait_for
 from server.tests.schema_changes import change, commit, contents, ended, fill, load, rows_of, start, table
 from server.tests.uploads import ended as import_ended
@@ -164,6 +165,28 @@ def test_staging_collections_are_invisible_and_gone_after_a_cancellation(
         assert "has ended" in str(error_of(write))
     assert "not loading, but canceled" in str(error_of(lambda: commit(db, begun, *wanted)))
     assert contents(db) == before
+
+
+@pytest.mark.medium
+def test_a_restore_from_before_the_first_migration_makes_it_pending_again(
+    node: Node, db: ThemisClient, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    project = Project(db, node.endpoint, tmp_path / "migrations", capsys)
+    project.root.mkdir()
+    project.write("1.yaml", "collections: {users: {model: document, indexes: {age: {fields: [age]}}}}")
+    db.collection("users").put("ann", {})
+    where = [str(tmp_path / "backups"), "--endpoint", node.endpoint]
+    assert main(["backup", "create", *where]) == 0
+    project.migrate()
+
+    assert main(["backup", "restore", *where, "--overwrite", "--collection", f"{db.namespace}/users"]) == 0
+    assert "still count as applied" in "".join(capsys.readouterr())
+    assert main(["backup", "restore", *where, "--overwrite", "--namespace", db.namespace]) == 0
+    assert "all are pending again" in "".join(capsys.readouterr())
+
+    assert (names(db), db.list_indexes("users")) == (["users"], [])
+    project.migrate()
+    assert [one.name for one in db.list_indexes("users")] == ["age"]
 
 
 def test_an_older_snapshot_sees_no_part_of_a_load(db: ThemisClient) -> None:

@@ -23,7 +23,7 @@ from themis_server.gateway.graphs import GraphChanges
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
 from themis_server.metadata.catalog_keys import collection_key, namespace_key, schema_key
 from themis_server.metadata.catalog_records import PendingFence
-from themis_server.metadata.collection import SEQUENCES
+from themis_server.metadata.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.registry import Registry
 from themis_server.metadata.store import Delete, Put
 
@@ -43,15 +43,27 @@ def conflict(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.RESTORE_CONFLICT, detail)
 
 
-def replaced_by(catalog: Catalog, definitions: Definitions, own: Container[int]) -> list[Collection]:
-    """Return the collections that have names of a restore, and are not its `own`."""
+def replaced_by(catalog: Catalog, plan: Plan, own: Container[int]) -> list[Collection]:
+    """Return the collections that a restore takes away. `own`: the ids of its collections."""
+    namesakes = _namesakes(catalog, plan.definitions, own)
+    return namesakes if plan.is_partial else [*namesakes, *_later_histories(catalog, plan.definitions, namesakes)]
+
+
+def _later_histories(catalog: Catalog, definitions: Definitions, replaced: Sequence[Collection]) -> list[Collection]:
+    """Return the migration histories that a backup lacks, although it sets back collections that they describe."""
+    lacking = {one.namespace for one in replaced}
+    lacking -= {one.namespace for one in definitions.collections if one.name == MIGRATIONS}
+    return [history for name in sorted(lacking) if (history := catalog.collections[name].get(MIGRATIONS)) is not None]
+
+
+def _namesakes(catalog: Catalog, definitions: Definitions, own: Container[int]) -> list[Collection]:
     holders = [catalog.collections.get(one.namespace, {}).get(one.name) for one in definitions.collections]
     return [holder for holder in holders if holder is not None and holder.id not in own and holder.name != SEQUENCES]
 
 
-def check_free(catalog: Catalog, definitions: Definitions, own: Container[int], *, overwrite: bool) -> None:
+def check_free(catalog: Catalog, plan: Plan, own: Container[int], *, overwrite: bool) -> None:
     """Raise restore_conflict if a restore would replace what it must not. `own`: the ids of its collections."""
-    replaced = replaced_by(catalog, definitions, own)
+    definitions, replaced = plan.definitions, replaced_by(catalog, plan, own)
     if overwrite:
         _check_unreferenced(catalog, definitions, replaced)
         return
@@ -100,8 +112,12 @@ async def publish(
     # Sequences go first, so that no restored document has a number that is yet to be drawn.
     pairs = sorted(zip(staged, definitions.collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
     # No await between this check and the revisions that the transactions compare.
-    check_free(catalog, definitions, {collection.id for collection in staged}, overwrite=overwrite)
-    pending = [
+    check_free(catalog, plan, own := {collection.id for collection in staged}, overwrite=overwrite)
+    histories = _later_histories(catalog, definitions, _namesakes(catalog, definitions, own))
+    notes = [_history_note(one, is_kept=plan.is_partial) for one in histories]
+    # In the first transaction: after it, a resumed restore may have nothing left to replace.
+    pending = [_drop(catalog, one, retained_ms) for one in histories if not plan.is_partial]
+    pending += [
         _rename(catalog, collection, definition, retained_ms)
         for collection, definition in pairs
         if collection.record.staged_for
@@ -111,7 +127,7 @@ async def publish(
             key, entry = registry.key(one.namespace, one.name), registry.in_namespace(one.namespace).get(one.name)
             # A graph is written even if it is the same, so that the integrity of its new collections is validated.
             pending.append(_Change({key: 0 if entry is None else entry.revision}, [_put(key, one.record)]))
-    notes, namespaces = [], {name: catalog.namespace(name) for name in definitions.namespaces}
+    namespaces = {name: catalog.namespace(name) for name in definitions.namespaces}
     for name, namespace in namespaces.items():
         record = namespace.record
         if not plan.is_partial and record.options != definitions.namespaces[name].options:
@@ -133,6 +149,20 @@ async def publish(
         await changes.remove_dropped(change.dropped)
     await _enforce(gateway, definitions)
     return notes
+
+
+def _history_note(history: Collection, *, is_kept: bool) -> str:
+    label = f"{history.namespace}/{history.name}"
+    if is_kept:
+        return f"{label} stays, so migrations that the restored collection lacks still count as applied"
+    return f"{label} is dropped, because the backup is from before the first migration; all are pending again"
+
+
+def _drop(catalog: Catalog, collection: Collection, retained_ms: int | None) -> _Change:
+    compares, operations = catalog.drop_operations([collection])
+    if retained_ms is not None and (drop := describe_drop(catalog, collection.namespace, collection.name, retained_ms)):
+        return _Change(compares, [*operations, drops.record_of(drop)])
+    return _Change(compares, operations, stored_ids([collection]))
 
 
 def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition, retained_ms: int | None) -> _Change:

@@ -88,8 +88,8 @@ class Staging:
         if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
             own = {number for number in own if self._collection(number).record.staged_for}
         namespaces.check_tenant(self._catalog, plan)
-        publication.check_free(self._catalog, plan.definitions, own, overwrite=overwrite)
-        replaced = [one.id for one in publication.replaced_by(self._catalog, plan.definitions, own)]
+        publication.check_free(self._catalog, plan, own, overwrite=overwrite)
+        replaced = [one.id for one in publication.replaced_by(self._catalog, plan, own)]
         return StagingInventory(known, own, was_begun, replaced)
 
     async def stage(self, plan: Plan, inventory: StagingInventory, fence: dict[str, int]) -> list[Progress]:

@@ -18,6 +18,8 @@ from themis_server.metadata.schemas import Schema
 
 SEQUENCES: Final = "_sequences"
 """The collection with the sequences of a namespace."""
+MIGRATIONS: Final = "_migrations"
+"""The collection in which `themis migrate` records what it has applied."""
 
 
 class Collection(NamedTuple):

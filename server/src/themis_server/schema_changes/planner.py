@@ -13,7 +13,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, collection_not_fo
 from themis_server.metadata import exclusions, indexes, key_index
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CollectionOptions, IndexesRecord
-from themis_server.metadata.collection import SEQUENCES
+from themis_server.metadata.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.metadata.graphs import GraphRecord
 from themis_server.metadata.schema_changes import (
@@ -29,7 +29,7 @@ from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
 from themis_server.storage.references import EDGE_ENDPOINTS
 
-_SYSTEM_COLLECTIONS: Final = (SEQUENCES, "_migrations")
+_SYSTEM_COLLECTIONS: Final = (SEQUENCES, MIGRATIONS)
 
 
 class Plan(NamedTuple):
