@@ -21,8 +21,10 @@ from tools import previous, tree
 from tools.cluster import process
 
 PACKAGE_ROOT: Final = re.compile(r"^.*/(themis_server|site-packages|python3\.\d+)/")
+POOL_RECORDS: Final = 200
 _SETTINGS: Final[dict[str, Any]] = {
     "raft__fsync": "false",
+    "idempotency__generated_records_max": str(POOL_RECORDS),
     # Nothing may depend on how slow the tracing or the host is.
     "defaults": "",  # in a container, the recommended ones poll its memory
     "query__inline_max_s": "60",

@@ -18,7 +18,7 @@ import msgspec
 from benchmarks.application import clients, data
 from benchmarks.application.requests import Params, Request
 from benchmarks.application.shapes import ALL_REQUESTS
-from benchmarks.budgets.nodes import ProbedCluster
+from benchmarks.budgets.nodes import POOL_RECORDS, ProbedCluster
 from benchmarks.load import documents, requests
 from benchmarks.tpcc import data as tpcc_data
 from benchmarks.tpcc.inputs import Terminal
@@ -48,6 +48,7 @@ class Driver:
         self._orders = orders
         self._runner = stack.enter_context(asyncio.Runner())
         self._stored: set[int] = set()
+        self._keys_sent = 0
         self._users = itertools.count()
         self._clients: dict[Placement, AsyncThemisClient] = {}
 
@@ -55,6 +56,15 @@ class Driver:
         """Prepare a PUT that replaces a document of 200 bytes."""
         path = requests.entity_path(documents.uuids(number + 1)[number])
         return partial(self._cluster.send, requests.send("PUT", path, documents.document(number)))
+
+    def keyed_put(self, _number: int) -> Send:
+        """Prepare that PUT as the SDKs send it, with a generated idempotency key that evicts another."""
+        path = requests.entity_path(documents.uuids(1)[0])
+        request = requests.with_key(requests.send("PUT", path, documents.document(0)))
+        for _ in range(self._keys_sent, POOL_RECORDS):
+            self._cluster.send(requests.completed(request))
+        self._keys_sent = POOL_RECORDS
+        return partial(self._cluster.send, requests.completed(request))
 
     def get(self, number: int) -> Send:
         """Prepare a GET of that document."""
@@ -177,6 +187,7 @@ def workloads() -> Iterator[Workload]:
     """Yield all workloads. Reads come first, so that their counts do not depend on the selection."""
     yield Workload("GET", Driver.get)
     yield Workload("PUT", Driver.put)
+    yield Workload("PUT, with an idempotency key", Driver.keyed_put, is_long=True)
     for request in sorted(ALL_REQUESTS, key=lambda request: not request.written_before):
         query = partial(Driver.query, request=request)
         yield Workload(request.name, query)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -9,6 +10,9 @@ from benchmarks.load.documents import urn
 
 _HOST = b"Host: localhost\r\n"
 _JSON = b"Content-Type: application/json\r\n"
+_BLANK = b"<a new key for each use>"
+"""Also in replay.lua. It has spaces, so a node refuses a request in which it was not replaced."""
+_KEY = b"\r\nIdempotency-Key: 7e315db0%b\r\n" % _BLANK
 
 
 def get(path: str, *, authorization: str = "") -> bytes:
@@ -29,6 +33,16 @@ def send(method: str, path: str, body: bytes, *, authorization: str = "") -> byt
         len(body),
     )
     return head + body
+
+
+def with_key(request: bytes) -> bytes:
+    """Add an idempotency key like those that the SDKs generate. The load generator completes it for each use."""
+    return request.replace(b"\r\n", _KEY, 1)
+
+
+def completed(request: bytes) -> bytes:
+    """Return a request as it is sent: with a new idempotency key, if it has one."""
+    return request.replace(_BLANK, secrets.token_hex(len(_BLANK) // 2).encode()) if _BLANK in request else request
 
 
 def entity_path(uuid: str) -> str:

@@ -73,9 +73,9 @@
 - name: idempotency table lost on failover
   about: What idempotent writes answered is kept where nobody finds it again.
   changes:
-    - function: themis_server.statemachine.idempotency:load_record
+    - function: themis_server.statemachine.idempotency:unexpired
       old: return record if record.expires_ms > now_ms else None
-      new: return record if record.expires_ms > now_ms and shard < 0 else None
+      new: return record if record.expires_ms > now_ms and now_ms < 0 else None
   caught_by: [commands match the model, a retried command is applied once]
 
 - name: version clock goes back
@@ -491,7 +491,7 @@
   about: A retry of a committed transaction commits again.
   changes:
     - function: themis_server.statemachine.transactions:Participant._try_commit
-      old: if receipt is not None and (earlier
+      old: if receipt is not None and stored is not None and (earlier
       new: if False and (earlier
   caught_by: [a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
   needs: [transactions]

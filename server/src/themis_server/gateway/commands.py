@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from hashlib import blake2b
+from operator import attrgetter
 
 import msgspec
 
@@ -36,6 +38,8 @@ PRESENT = (-1,)
 """The precondition "must exist"."""
 
 _DIGEST_BYTES = 16
+_NAME = attrgetter("name")
+_pool = lru_cache(maxsize=4096)(Pool)
 _encode = msgspec.msgpack.Encoder().encode
 
 
@@ -56,7 +60,7 @@ class WriteLimits:
 
     def pool(self, pool_id: bytes) -> Pool:
         """Return a pool of idempotency records with its limit."""
-        return Pool(pool_id, self.caller_keys_max if pool_id[0] == KeyOrigin.CALLER else self.idempotency_records_max)
+        return _pool(pool_id, self.caller_keys_max if pool_id[0] == KeyOrigin.CALLER else self.idempotency_records_max)
 
 
 class CommandBuilder:
@@ -150,13 +154,12 @@ def fingerprint(writes: tuple[Write, ...], *, atomic: bool = False) -> bytes:
     """Return what distinguishes a retry from a different request with the same key.
 
     It covers only what the client sent, since collection options may change. Fingerprints are stored and a retry may
-    come
-    after an upgrade, so the encoding of existing fields must not change.
+    come after an upgrade, so the encoding of existing fields must not change.
     """
     fields: list[tuple[object, ...]] = [
         (write.op, write.collection, write.uuid, write.document, write.expect, True) for write in writes
     ]
-    if atomic or any([write.name for write in writes]):
+    if atomic or any(map(_NAME, writes)):
         fields.append((atomic, *[write.name for write in writes]))
     return blake2b(_encode(fields), digest_size=_DIGEST_BYTES).digest()
 

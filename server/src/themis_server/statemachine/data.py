@@ -280,12 +280,12 @@ class DataMachine:
         if command.swap is not None:
             return self._swap(command, command.swap, now_ms, overlay)
         if command.part is not None and self.state.rules >= rules.BATCH_RECORDS:
-            record = idempotency.load_record(overlay, self.shard, command.part.digest, now_ms)
-            if record is None or record.batch:
-                return self._mutate_part(command, command.part, record, proposed, now_ms, overlay)
+            of_part = self._mutate_part(command, command.part, proposed, now_ms, overlay)
+            if of_part is not None:
+                return of_part
         if command.digest:
-            record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
-            if record is not None:
+            stored = self._records.read(command.digest, overlay)
+            if stored is not None and (record := idempotency.unexpired(stored, now_ms)) is not None:
                 if record.fingerprint != command.fingerprint:
                     return KeyReused()
                 return MutateResult(tuple(map(to_outcome, record.outcomes)), True, self.state.last_version)
@@ -296,13 +296,20 @@ class DataMachine:
             return result
         if command.digest:
             record = _record_of(command, result.outcomes)
-            self._records.store(command.digest, record, command.pool, command.records_max, now_ms, overlay)
+            self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(result.outcomes, False, self.state.last_version)
 
     def _mutate_part(
-        self, command: Mutate, part: BatchPart, earlier: Record | None, proposed: int, now_ms: int, overlay: Overlay
-    ) -> Result:
-        """Replay the items of a batch that have an outcome, from whichever shard, and execute the others."""
+        self, command: Mutate, part: BatchPart, proposed: int, now_ms: int, overlay: Overlay
+    ) -> Result | None:
+        """Replay the items of a batch that have an outcome, from whichever shard, and execute the others.
+
+        Returns None if the key has a record that is not a batch's.
+        """
+        stored = self._records.read(part.digest, overlay)
+        earlier = None if stored is None else idempotency.unexpired(stored, now_ms)
+        if earlier is not None and not earlier.batch:
+            return None
         if earlier is not None and earlier.batch != part.fingerprint:
             return KeyReused()
         if earlier is None and (full := self._records.refusal(command.pool, now_ms)):
@@ -317,7 +324,7 @@ class DataMachine:
             known.update(zip(new, result.outcomes, strict=True))
             record = replace(_record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
             record = record if earlier is None else idempotency.merged(earlier, record)
-            self._records.store(part.digest, record, command.pool, command.records_max, now_ms, overlay)
+            self._records.store(part.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(tuple([known[at] for at in part.positions]), not new, self.state.last_version)
 
     def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
@@ -374,7 +381,8 @@ class DataMachine:
     def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
         if misrouted := self._misrouted(command):
             return misrouted
-        record = idempotency.load_record(overlay, self.shard, command.digest, now_ms)
+        stored = self._records.read(command.digest, overlay)
+        record = None if stored is None else idempotency.unexpired(stored, now_ms)
         if record is not None and record.fingerprint != command.fingerprint:
             return KeyReused()
         value = b"" if record is None else record.value
@@ -384,7 +392,7 @@ class DataMachine:
             return full
         outcomes = (Outcome(Status.CHECKED, 0),)
         record = _record_of(command, outcomes)
-        self._records.store(command.digest, record, command.pool, command.records_max, now_ms, overlay)
+        self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
     def _import_records(self, records: Sequence[tuple[bytes, bytes]], proposed: int, overlay: Overlay) -> None:

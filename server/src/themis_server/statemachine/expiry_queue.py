@@ -10,11 +10,12 @@ from themis_server.storage.engine import Overlay
 _PREFETCH = 64
 """How many keys are read at once. Every pool of every shard may hold that many in memory."""
 DIGEST: Final = slice(-16, None)
+_EXPIRY: Final = slice(-24, -16)
 
 
 def expiry_of(key: bytes) -> int:
     """Return the Unix time in ms of a key of the index."""
-    return int.from_bytes(key[-24:-16])
+    return int.from_bytes(key[_EXPIRY])
 
 
 class ExpiryQueue:
@@ -44,6 +45,14 @@ class ExpiryQueue:
         at = bisect_left(self._keys, key)
         if at < len(self._keys) and self._keys[at] == key:
             del self._keys[at]
+
+    def push_pop(self, key: bytes, overlay: Overlay) -> tuple[bytes, int]:
+        """Track a record that was added to others, and stop tracking the first. Return its key and the next expiry."""
+        if key < self._until:
+            self.add(key)
+        if len(self._keys) < 2:
+            self.first(overlay, 2)
+        return self._keys.pop(0), int.from_bytes(self._keys[0][_EXPIRY])
 
     def first(self, overlay: Overlay, count: int) -> list[bytes]:
         """Return the keys of the records that expire next, at most `count`."""

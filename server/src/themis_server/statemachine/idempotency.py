@@ -16,11 +16,12 @@ from itertools import chain, compress, islice
 from struct import Struct
 
 import msgspec
+from msgspec.structs import replace
 
 from themis_server.statemachine import rules
 from themis_server.statemachine.expiry_queue import DIGEST, ExpiryQueue, expiry_of
 from themis_server.statemachine.machine import MachineState
-from themis_server.statemachine.record_pools import EVICTIONS_PER_WRITE, POOL_ID_BYTES, Pool, PoolFull, RecordPools
+from themis_server.statemachine.record_pools import EVICTIONS_PER_WRITE, POOL_ID_BYTES, Pool, RecordPools
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
@@ -61,12 +62,9 @@ def checksum(value: bytes) -> bytes:
     return blake2b(value, digest_size=16).digest()
 
 
-def load_record(overlay: Overlay, shard: int, digest: bytes, now_ms: int) -> Record | None:
-    """Return the record of a digest unless it has expired at `now_ms` (the entry's time, not a clock's)."""
-    raw = overlay.get(keys.idempotency(shard, digest))
-    if raw is None:
-        return None
-    record = _decoder.decode(raw)
+def unexpired(stored: bytes, now_ms: int) -> Record | None:
+    """Decode a record, unless it has expired at `now_ms` (the entry's time, not a clock's)."""
+    record = _decoder.decode(stored)
     return record if record.expires_ms > now_ms else None
 
 
@@ -113,7 +111,7 @@ def merged(own: Record, other: Record) -> Record:
             return Record(b"", expires_ms, outcomes, own.uuids + other.uuids, b"", own.batch, positions)
         items = _items(own) | _items(other)
         if len(items) == len(other.positions):
-            return msgspec.structs.replace(other, expires_ms=expires_ms)
+            return replace(other, expires_ms=expires_ms)
         outcomes, uuids = zip(*items.values(), strict=True)
         return Record(b"", expires_ms, outcomes, b"".join(uuids), b"", own.batch, tuple(items))
     if own.uuids == other.uuids:
@@ -145,23 +143,35 @@ class RecordWriter:
         self._state = state
         self._pools = RecordPools(shard, reader)
         self._unpooled = ExpiryQueue(*keys.idempotency_expiry_range(shard))
+        self.refusal = self._pools.refusal
 
-    def refusal(self, pool: Pool | None, now_ms: int) -> PoolFull | None:
-        """Return why there is no room for a new key, or None."""
-        return None if pool is None else self._pools.refusal(pool, now_ms)
+    def read(self, digest: bytes, overlay: Overlay) -> bytes | None:
+        """Return the stored record of a digest, which may have expired."""
+        return overlay.get(self._prefix + digest)
 
     def store(
-        self, digest: bytes, record: Record, pool: Pool | None, unpooled_max: int, now_ms: int, overlay: Overlay
+        self,
+        digest: bytes,
+        record: Record,
+        replaced: bytes | None,
+        pool: Pool | None,
+        unpooled_max: int,
+        now_ms: int,
+        overlay: Overlay,
     ) -> None:
-        """Store a request's outcomes, and evict a few records that are due."""
-        replaced = overlay.get(self._prefix + digest)
+        """Store a request's outcomes in place of what `read` has returned, and evict a few records that are due."""
         if pool is None or self._state.rules < rules.RECORD_POOLS:
             self._put(digest, record, replaced, overlay)
             self._evict_unpooled(now_ms, unpooled_max, overlay)
             return
         expires_ms = pool.expiry(record.expires_ms, now_ms)
-        self._put(digest, msgspec.structs.replace(record, expires_ms=expires_ms, pool=pool.id), replaced, overlay)
-        self._pools.evict(pool, now_ms, overlay)
+        record = replace(record, expires_ms=expires_ms, pool=pool.id)
+        if replaced is None:
+            overlay.pending[self._prefix + digest] = _encoder.encode(record)
+            self._pools.add_and_evict(pool, digest, expires_ms, now_ms, overlay)
+        else:
+            self._put(digest, record, replaced, overlay)
+            self._pools.evict(pool, now_ms, overlay)
         if self._state.records:  # any record from before the upgrade may be a caller's, so they only expire
             self._evict_unpooled(now_ms, self._state.records, overlay)
 
@@ -171,7 +181,7 @@ class RecordWriter:
         for (digest, stored), stored_own in zip(moved, own_records, strict=True):
             record = _decoder.decode(stored)
             if stored_own is not None and (own := _decoder.decode(stored_own)).expires_ms > now_ms:
-                both = msgspec.structs.replace(merged(own, record), pool=own.pool or record.pool)
+                both = replace(merged(own, record), pool=own.pool or record.pool)
                 record = both if record.expires_ms > now_ms else own
             self._put(digest, record, stored_own, overlay)
             self._state.oldest_expiry_ms = min(self._state.oldest_expiry_ms, record.expires_ms)

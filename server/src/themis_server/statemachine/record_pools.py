@@ -37,6 +37,10 @@ class KeyOrigin(IntEnum):
     """Likewise, but a random UUID. Only one generated key in 64 is, so a caller's own lasts that much longer."""
 
 
+# Plain numbers, because every keyed write compares with them on each replica.
+_CALLER, _GENERATED = int(KeyOrigin.CALLER), int(KeyOrigin.GENERATED)
+
+
 class Pool(NamedTuple):
     """Where a command stores its record, and how many records may be there."""
 
@@ -45,7 +49,7 @@ class Pool(NamedTuple):
 
     def expiry(self, wanted_ms: int, now_ms: int) -> int:
         """Return when a new record expires."""
-        return min(wanted_ms, now_ms + _GENERATED_RETENTION_MS) if self.id[0] == KeyOrigin.GENERATED else wanted_ms
+        return min(wanted_ms, now_ms + _GENERATED_RETENTION_MS) if self.id[0] == _GENERATED else wanted_ms
 
 
 class PoolFull(NamedTuple):
@@ -71,6 +75,7 @@ class RecordPools:
 
     def __init__(self, shard: int, reader: Reader) -> None:
         self._shard = shard
+        self._records_prefix = keys.idempotency(shard, b"")
         self._pools: dict[bytes, _PoolState] = {}
         self._heap: list[tuple[int, bytes]] = []
         """(time, pool), for every pool with a time no later than its earliest expiry."""
@@ -80,12 +85,33 @@ class RecordPools:
         for key, summary in reader.scan(prefix, keys.after_prefix(prefix)):
             self._open(key[len(prefix) :], *_SUMMARY.unpack(summary))
 
-    def refusal(self, pool: Pool, now_ms: int) -> PoolFull | None:
+    def refusal(self, pool: Pool | None, now_ms: int) -> PoolFull | None:
         """Return why a pool takes no new record, or None."""
-        state = self._pools.get(pool.id) if pool.id[0] == KeyOrigin.CALLER else None
+        if pool is None or pool.id[0] != _CALLER:
+            return None
+        state = self._pools.get(pool.id)
         if state is None or state.records < pool.records_max or state.oldest_ms <= now_ms:
             return None
         return PoolFull(state.records, pool.records_max, state.oldest_ms - now_ms)
+
+    def add_and_evict(self, pool: Pool, digest: bytes, expires_ms: int, now_ms: int, overlay: Overlay) -> None:
+        """Do the same as `add` and then `evict`.
+
+        Under a lasting load the pool is full, so the new record takes the place of the oldest and the count stays.
+        """
+        state, pending = self._pools.get(pool.id), overlay.pending
+        if state is None or state.records != pool.records_max or pool.id[0] < _GENERATED:
+            self.add(pool.id, digest, expires_ms, overlay)
+            if state is None or state.records > pool.records_max or self._heap[0][0] <= now_ms:
+                self.evict(pool, now_ms, overlay)
+            return
+        key = state.prefix + expires_ms.to_bytes(8) + digest
+        pending[key] = b""
+        oldest, state.oldest_ms = state.expiries.push_pop(key, overlay)
+        pending[oldest] = pending[self._records_prefix + oldest[DIGEST]] = None
+        pending[state.key] = _SUMMARY.pack(state.records, state.oldest_ms)
+        if self._heap[0][0] <= now_ms:
+            self.evict(pool, now_ms, overlay, EVICTIONS_PER_WRITE - 1)
 
     def add(self, pool_id: bytes, digest: bytes, expires_ms: int, overlay: Overlay) -> None:
         """Account for a stored record."""
@@ -114,21 +140,21 @@ class RecordPools:
             overlay.delete(state.key)
             del self._pools[pool_id]
 
-    def evict(self, written: Pool, now_ms: int, overlay: Overlay) -> None:
+    def evict(self, written: Pool, now_ms: int, overlay: Overlay, count: int = EVICTIONS_PER_WRITE) -> None:
         """Delete a few records: the excess of the pool that was written to, or else the expired ones of any."""
-        for _ in range(EVICTIONS_PER_WRITE):
+        for _ in range(count):
             pool_id = written.id if self._has_excess(written, now_ms) else self._next_expired(now_ms)
             if pool_id is None:
                 return
             (key,) = self._pools[pool_id].expiries.first(overlay, 1)
-            overlay.delete(keys.idempotency(self._shard, key[DIGEST]))
+            overlay.delete(self._records_prefix + key[DIGEST])
             self.remove(pool_id, key[DIGEST], expiry_of(key), overlay)
 
     def _has_excess(self, pool: Pool, now_ms: int) -> bool:
         state = self._pools.get(pool.id)
         if state is None or state.records <= pool.records_max:
             return False
-        return pool.id[0] >= KeyOrigin.GENERATED or state.oldest_ms <= now_ms
+        return pool.id[0] >= _GENERATED or state.oldest_ms <= now_ms
 
     def _next_expired(self, now_ms: int) -> bytes | None:
         """Return the pool with the earliest expiry, if that has passed."""

@@ -205,7 +205,8 @@ class Participant:
 
     def _try_commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         receipt, state = command.receipt, self._state
-        if receipt is not None and (earlier := idempotency.load_record(overlay, self._shard, receipt.digest, now_ms)):
+        stored = None if receipt is None else self._records.read(receipt.digest, overlay)
+        if receipt is not None and stored is not None and (earlier := idempotency.unexpired(stored, now_ms)):
             # A former owner keeps its copy of a record, whose value may have been swapped since.
             if misrouted := self._owned.rejection(command.write_set.table_epoch, (receipt.anchor,)):
                 return misrouted
@@ -235,7 +236,7 @@ class Participant:
             reported = tuple([outcomes[entry] if isinstance(entry, int) else entry for entry in receipt.outcomes])
             expires_ms = now_ms + receipt.retention_ms
             record = idempotency.Record(receipt.fingerprint, expires_ms, reported, receipt.anchor, receipt.value)
-            self._records.store(receipt.digest, record, receipt.pool, receipt.records_max, now_ms, overlay)
+            self._records.store(receipt.digest, record, stored, receipt.pool, receipt.records_max, now_ms, overlay)
         return StepResult(StepStatus.COMMITTED, state.last_version, outcomes, command.intents)
 
     def push(self, command: Push, overlay: Overlay) -> Result:

@@ -316,7 +316,7 @@ class Overlay:
                 position += 1
             if position < len(changed) and changed[position] == key:
                 continue
-            if any(lower <= key < upper for lower, upper in self.ranges):
+            if self.ranges and any(lower <= key < upper for lower, upper in self.ranges):
                 continue
             yield key, value
             count += 1

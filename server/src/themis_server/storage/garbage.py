@@ -9,6 +9,8 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from itertools import compress, repeat
+from operator import is_
 from typing import TYPE_CHECKING, Final
 
 import msgspec
@@ -91,7 +93,9 @@ class GarbageLedger:
 
     def observe(self, batch: Overlay) -> dict[bytes, bytes]:
         """Record the deletes of a batch that is about to be written; return the pairs to add to it."""
-        if not batch.ranges and None not in batch.pending.values():
+        # Most batches that delete anything only evict idempotency records.
+        deleted = compress(batch.pending, map(is_, batch.pending.values(), repeat(None)))
+        if not batch.ranges and not keys.has_data(deleted):
             return {}
         changed: dict[bytes, GarbageRange] = {}
         # Whoever deletes the ranges of a whole replica also compacts them.

@@ -58,6 +58,7 @@ import struct
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 from functools import partial
+from operator import itemgetter
 
 _SHARD_COLLECTION = struct.Struct(">cHI")
 _GROUP_NUMBER = struct.Struct(">cHQ")
@@ -79,6 +80,7 @@ LOCAL_COPY_KEY = b"T"
 GARBAGE_RANGE = (TOPOLOGY_KEY + b"garbage/", TOPOLOGY_KEY + b"garbage0")
 SHARD_PREFIX_BYTES = _GROUP.size
 _DATA_PREFIX_BYTES = {b"A": _INDEX.size, b"E": _SHARD_COLLECTION.size, b"W": _SHARD_COLLECTION.size}
+_KIND = itemgetter(slice(1))
 ADOPTION_KEY = TOPOLOGY_KEY + b"repair"
 REPAIR_KEY = b"R"
 
@@ -375,6 +377,11 @@ def by_data_prefix(rows: Iterable[bytes]) -> dict[bytes, list[bytes]]:
         if size := _DATA_PREFIX_BYTES.get(key[:1]):
             groups[key[:size]].append(key)
     return groups
+
+
+def has_data(rows: Iterable[bytes]) -> bool:
+    """Whether `by_data_prefix` would find any key. It runs no bytecode per key."""
+    return not _DATA_PREFIX_BYTES.keys().isdisjoint(map(_KIND, rows))
 
 
 def is_index_entry(key: bytes) -> bool:

@@ -17,6 +17,7 @@ from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
 from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
 from server.tests.unit.statemachine.test_points import DAY, rows
+from themis_server.gateway.idempotency_keys import pool_id
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (
@@ -40,6 +41,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.engine import Overlay
 from themis_server.storage.ownership import Ownership
 from tools import previous
@@ -104,6 +106,25 @@ def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by
 
     assert {key[:1] for key, _ in before} == kinds
     assert _applied(payloads, by_rules) == before
+
+
+@pytest.mark.parametrize("records_max", [1, 5, 150])
+def test_both_releases_keep_and_evict_the_same_idempotency_records(tmp_path: Path, records_max: int) -> None:
+    random, now_ms = Random(records_max), NOW_MS
+    payloads = [encode_entry(version.from_unix_ms(now_ms), [encode_command(ActivateRules(rules.RECORD_POOLS))])]
+
+    def command(number: int) -> bytes:
+        """Each writes an entity of its own, which shows at the end whether the command was applied."""
+        origin = random.choice([KeyOrigin.GENERATED] * 8 + list(KeyOrigin))
+        pool = Pool(pool_id(origin, random.choice("aaab")), records_max + (random.random() < 0.03))
+        digest, kept_ms = random.randrange(8 * records_max + 40).to_bytes(16), random.choice((40, 3000, 3000, 9000))
+        return encode_command(Mutate((put(number),), 100, digest, b"f", now_ms + kept_ms, pool=pool))
+
+    for number in range(0, 6 * _ENTRIES, 3):
+        now_ms += random.randrange(-5, 15)
+        payloads.append(encode_entry(version.from_unix_ms(now_ms), [command(number + at) for at in range(3)]))
+
+    assert _applied(payloads, rules.RECORD_POOLS) == _applied_before(payloads, tmp_path)
 
 
 def test_new_rules_rebuild_the_geo_indexes_of_release_0_3_and_no_others(tmp_path: Path) -> None:

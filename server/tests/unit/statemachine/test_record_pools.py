@@ -88,3 +88,17 @@ def test_records_from_before_the_upgrade_and_of_idle_tenants_stay_until_they_exp
         send(shard, number, KeyOrigin.GENERATED, "b")
     kinds = [key[:1] for key in shard.content()]
     assert [kinds.count(kind) for kind in (b"I", b"J", b"V")] == [LIMIT, 0, LIMIT + 1]
+
+
+def test_a_write_to_a_full_pool_evicts_its_oldest_record_and_one_that_has_expired():
+    shard = MachineHarness()
+    for number in range(LIMIT):
+        send(shard, number, KeyOrigin.GENERATED)
+        send(shard, 100 + number, KeyOrigin.CALLER, "idle", kept_ms=10)
+        shard.now_ms += 1
+    shard.now_ms += 10
+
+    send(shard, LIMIT, KeyOrigin.GENERATED)
+
+    kept = [int.from_bytes(key[-16:]) for key in shard.content() if key[:1] == b"I"]
+    assert kept == [1, 2, 3, 4, 101, 102, 103]
