@@ -88,6 +88,11 @@ class Cluster:
         """The header that requests need while it enforces access; otherwise empty."""
         return credentials.authorization().get("Authorization", "")
 
+    @property
+    def ca(self) -> str:
+        """The file with the CA of the client ports; empty for plain HTTP."""
+        return self.nodes[0].client_ca
+
     def leaders(self) -> Leaders:
         """Read the leaders from the first node that responds; raises `ServerError` if none does."""
         for node in self.nodes:
@@ -128,7 +133,7 @@ class Cluster:
             asked = (requests.get(requests.entity_path(keys[i])) if made is None else made[i] for i in indexes)
             file = requests.write_file(folder / f"{name}-{node_id}.requests", asked)
             node = addresses[node_id]
-            targets.append(wrk.Target(node.client_host, node.client_port, file))
+            targets.append(wrk.Target(node.client_host, node.client_port, file, bool(self.ca)))
         return NodeRequests(targets)
 
     def contender(self, spread: NodeRequests, connections: int) -> rounds.Contender:
@@ -154,9 +159,10 @@ def running(
     directory: Path,
     count: int = 3,
     *,
-    shards: int = 8,
+    shards: int = 0,
     replicas: int = 3,
     encrypted: bool = False,
+    has_client_tls: bool = False,
     program: str = "",
     defaults: str = "0.7",
     **settings: str,
@@ -166,9 +172,10 @@ def running(
     Args:
         directory: A new directory for its data.
         count: Nodes.
-        shards: Shards.
+        shards: Shards; 0 leaves their number to the nodes.
         replicas: Replicas per shard, limited by the number of nodes.
         encrypted: Whether its nodes are encrypted even without `--encrypted`.
+        has_client_tls: Whether the client ports speak HTTPS.
         program: The `themis-server` of another build.
         defaults: The setting `defaults`; empty for the released ones.
         settings: Overrides for all nodes, `section__key="value"`.
@@ -184,6 +191,7 @@ def running(
         shards=shards,
         replicas=replicas,
         program=program,
+        has_client_tls=has_client_tls,
         encrypted=encrypted or node_keys.is_default(),
         settings={name.replace("__", "."): value for name, value in settings.items()},
     )

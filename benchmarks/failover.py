@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import http.client
-import itertools
 import signal
 import time
 from collections.abc import Mapping, Sequence
@@ -16,7 +15,7 @@ from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import documents, mixed, requests
 from benchmarks.load.paced import Plan, quantile
 from benchmarks.servers import ServerError
-from themis import AsyncThemisClient, ThemisError
+from themis import AsyncThemisClient, ThemisError, TlsOptions
 from tools import credentials
 from tools.cluster import forming
 from tools.cluster import process as nodes
@@ -25,7 +24,7 @@ from tools.cluster.state import NodeState
 FIRST_WRITE = "first write after kill -9 of a leader"
 TARGET = Threshold(1.5, at_least=False)
 _RATE_PER_S = 500.0
-_SHARES = {mixed.READ: 0.9, mixed.WRITE: 0.1}
+_SHARES = {mixed.READ: 0.9, mixed.KEYED_WRITE: 0.1}
 _BEFORE_S = 1.5
 _AFTER_S = 3.0
 _TIMEOUT_S = 20.0
@@ -47,10 +46,10 @@ class _FailoverTimes:
 
 
 def measure(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str], kills: int) -> list[Figure]:
-    """Kill and restart the nodes in turn under load, and time each failover."""
-    taken, victims = _FailoverTimes(), itertools.cycle(cluster.nodes)
+    """Kill and restart the leaders in turn under load, and time each failover."""
+    taken = _FailoverTimes()
     for number in range(1, kills + 1):
-        _kill_one(bench, cluster, next(victims), keys, number, taken)
+        _kill_one(bench, cluster, keys, number, taken)
         bench.say(f"kill {number} of {kills}: all shards accept writes after {taken.slowest_s[-1]:.2f} s")
     failed = ", ".join(f"{count} x {what}" for what, count in sorted(taken.sdk_failed.items())) or "none"
     note = f"{kills} kills, {len(taken.plain_s)} elections"
@@ -70,18 +69,15 @@ def _figures(name: str, taken_s: Sequence[float], note: str) -> list[Figure]:
     ]
 
 
-def _kill_one(
-    bench: Bench, cluster: clusters.Cluster, victim: NodeState, keys: Sequence[str], number: int, taken: _FailoverTimes
-) -> None:
+def _kill_one(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str], number: int, taken: _FailoverTimes) -> None:
     """Kill a node under load, record the times, and restore the cluster."""
     leaders = cluster.leaders()
-    led = leaders.led_by(victim.id)
-    if not led:
-        raise ServerError(f"{victim.id} leads no shard")
+    leading = [node for node in cluster.nodes if leaders.led_by(node.id)]
+    victim = leading[number % len(leading)]
     key_of = leaders.key_of_each_shard(keys)
-    asked = {shard: key_of[shard] for shard in led}
+    asked = {shard: key_of[shard] for shard in leaders.led_by(victim.id)}
     streams = mixed.streams(cluster, bench.scratch, keys, _SHARES)
-    with mixed.started(Plan(_RATE_PER_S, _BEFORE_S + _AFTER_S, number, streams)) as load:
+    with mixed.started(Plan(_RATE_PER_S, _BEFORE_S + _AFTER_S, number, streams, ca=cluster.ca)) as load:
         plain_s = asyncio.run(_watch(cluster, victim, asked, taken))
         load.wait()  # requests to the killed node are expected to fail
     taken.plain_s += plain_s
@@ -99,7 +95,8 @@ async def _watch(
     """Kill the node while SDK clients write; return the seconds until a direct write succeeds in each shard."""
     others = [node for node in cluster.nodes if node is not victim]
     killed = asyncio.Event()
-    async with AsyncThemisClient([node.endpoint for node in cluster.nodes], namespace="bench") as client:
+    endpoints = [node.endpoint for node in cluster.nodes]
+    async with AsyncThemisClient(endpoints, namespace="bench", tls=TlsOptions(cluster.ca)) as client:
         callers = [asyncio.create_task(_call(client, key, killed, taken)) for key in asked.values()]
         await asyncio.sleep(_BEFORE_S)
         at_s = time.monotonic()
@@ -142,7 +139,7 @@ def _write(node: NodeState, key: str) -> float:
     end_s = time.monotonic() + _TIMEOUT_S
     headers = credentials.authorization() | {"Content-Type": "application/json"}
     while time.monotonic() < end_s:
-        connection = http.client.HTTPConnection(node.client_host, node.client_port, timeout=_ASK_TIMEOUT_S)
+        connection = nodes.connect(node.client_host, node.client_port, _ASK_TIMEOUT_S, node.client_ca)
         try:
             connection.request("PUT", requests.entity_path(key), documents.document(0), headers)
             answer = connection.getresponse()

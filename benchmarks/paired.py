@@ -18,7 +18,7 @@ from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from random import Random
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import msgspec
 import uvloop
@@ -36,11 +36,11 @@ from benchmarks.load.requests import send as http_request
 from benchmarks.rounds import Effort
 from benchmarks.scenarios import tpcc
 from benchmarks.tpcc.data import Scale, generate
-from benchmarks.tpcc.themisdb import ThemisSystem
+from benchmarks.tpcc.themisdb import Placement, ThemisSystem
 from benchmarks.tpcc.transactions import Form
 from tools import previous, tree
 
-_TPCC: Final = "TPC-C"
+_TPCC: Final[dict[str, Placement]] = {"TPC-C, default namespace": "hashed", "TPC-C, colocated": "colocated"}
 _MIX_REQUESTS: Final = 2000
 """In one round."""
 _IDLE_S: Final = 1.0
@@ -99,7 +99,7 @@ class Meter:
 def main(arguments: Sequence[str]) -> int:
     """Print a table for each size of cluster."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.paired", description="Compare CPU time with a release.")
-    parser.add_argument("only", metavar="REGEX", nargs="?", default="", help=f"only these requests, or {_TPCC}")
+    parser.add_argument("only", metavar="REGEX", nargs="?", default="", help="only these requests, or TPC-C")
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 5], metavar="N", help="default: 1 5")
     parser.add_argument("--long", action="store_true", help="more requests, data, clients and rounds")
     parser.add_argument("--rounds", type=int, metavar="N", help=f"default: {_SHORT.rounds}, or {_LONG.rounds}")
@@ -111,18 +111,18 @@ def main(arguments: Sequence[str]) -> int:
     load = load._replace(
         requests=requests, rounds=options.rounds or load.rounds, clients=options.clients or load.clients
     )
-    has_tpcc = re.search(options.only, _TPCC) is not None
-    if not requests and not has_tpcc:
+    transactions = [name for name in _TPCC if re.search(options.only, name)]
+    if not requests and not transactions:
         parser.error(f"no request matches {options.only!r}; see benchmarks/application/")
     release = previous.prepare()
+    builds: dict[str, dict[str, Any]] = {"now": {}, release.version: {"program": str(release.program), "defaults": ""}}
+    # Among so few documents, the result cache would answer the costly requests.
+    settings: dict[str, Any] = {"query__remembered_bytes_max": "0"} if requests else {}
     for count in options.nodes:
         with tempfile.TemporaryDirectory(prefix="paired-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
-            # Among so few documents, the result cache would answer the costly requests.
             both = [
-                stack.enter_context(
-                    clusters.running(Path(folder, name), count, program=program, query__remembered_bytes_max="0")
-                )
-                for name, program in (("now", ""), (release.version, str(release.program)))
+                stack.enter_context(clusters.running(Path(folder, name), count, **build, **settings))
+                for name, build in builds.items()
             ]
             head = (f"CPU-ms, nodes: {count}", "now", release.version, "ratio", "range")
             if requests:
@@ -134,8 +134,8 @@ def main(arguments: Sequence[str]) -> int:
                     end="\n\n",
                     flush=True,
                 )
-            if has_tpcc:
-                print(report.table(head, list(_transactions(load, both))), end="\n\n", flush=True)
+            for name in transactions:
+                print(report.table(head, list(_transactions(name, load, both))), end="\n\n", flush=True)
     return 0
 
 
@@ -194,24 +194,20 @@ def _application(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     yield "geometric mean", "", "", number(statistics.geometric_mean(ratios)), ""
 
 
-def _transactions(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
-    """Compare both forms with the release's interactive transactions."""
+def _transactions(name: str, load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     ours, theirs = [
-        ThemisSystem(one.nodes[0].endpoint, one.pids, "colocated", load.scale, tpcc.CLIENTS) for one in both
+        ThemisSystem(one.nodes[0].endpoint, one.pids, _TPCC[name], load.scale, tpcc.CLIENTS) for one in both
     ]
     tables, count = generate(load.scale), load.transactions // (1 if len(both[0].nodes) == 1 else 2)
     ours.load(tables)
     theirs.load(tables)
-    our_meter, their_meter = map(Meter, both)
-    contenders = [
-        their_meter.contender(partial(theirs.run, Form.INTERACTIVE, count), count),
-        *(our_meter.contender(partial(ours.run, form, count), count) for form in Form),
-    ]
-    their_ms, *taken = rounds.alternate(load.effort, contenders)
+    sides = list(zip(map(Meter, both), (ours, theirs), strict=True))
+    contenders = [meter.contender(partial(system.run, form, count), count) for form in Form for meter, system in sides]
+    taken = iter(rounds.alternate(load.effort, contenders))
     if violations := ours.violations():
         raise servers.ServerError(f"the data is inconsistent: {'; '.join(violations)}")
-    for form, our_ms in zip(Form, taken, strict=True):
-        yield ratio_row(f"{_TPCC}, {form}", our_ms, their_ms)
+    for form in Form:
+        yield ratio_row(f"{name}, {form}", next(taken), next(taken))
 
 
 def ratio_row(name: str, our_ms: Sequence[float], their_ms: Sequence[float]) -> Row:

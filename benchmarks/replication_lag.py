@@ -24,7 +24,7 @@ VISIBILITY = "delay until a follower shows an acknowledged write, p99"
 TARGET = Threshold(100, at_least=False)
 _RATE_PER_S = 2_000.0
 _RATE_QUICK_PER_S = 500.0
-_SHARES = {mixed.READ: 0.8, mixed.WRITE: 0.1, mixed.EVENTUAL: 0.05, mixed.BOUNDED: 0.05}
+_SHARES = {mixed.READ: 0.8, mixed.KEYED_WRITE: 0.1, mixed.EVENTUAL: 0.05, mixed.BOUNDED: 0.05}
 _WARM_UP_S = 1.0
 _POLL_S = 0.1
 _PROBE_S = 0.02
@@ -41,7 +41,7 @@ def measure(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> lis
     for seed in range(1, bench.effort.rounds + 1):
         seen: list[float] = []
         entries: list[float] = []
-        plan = Plan(rate, bench.effort.round_s, seed, streams, _WARM_UP_S)
+        plan = Plan(rate, bench.effort.round_s, seed, streams, _WARM_UP_S, ca=cluster.ca)
         with mixed.started(plan) as load:
             time.sleep(_WARM_UP_S)
             with (
@@ -108,7 +108,10 @@ def _visibility(cluster: clusters.Cluster, keys: Sequence[str], seen: list[float
     """Periodically write at a leader, and append to `seen` the milliseconds until a follower shows it."""
     leaders = cluster.leaders()
     picked = list(leaders.key_of_each_shard(keys).items())
-    connections = {node.id: http.client.HTTPConnection(node.client_host, node.client_port) for node in cluster.nodes}
+    connections = {
+        node.id: nodes.connect(node.client_host, node.client_port, _SEEN_TIMEOUT_S, node.client_ca)
+        for node in cluster.nodes
+    }
     turn = 0
 
     def probe() -> None:

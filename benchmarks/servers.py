@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tools import node_keys, ports, tree
+from tools.cluster.process import connect
 
 HOST = "127.0.0.1"
 _POLL_S = 0.01
@@ -141,9 +142,11 @@ def kill(process: subprocess.Popen[bytes]) -> None:
     process.wait()
 
 
-def ask(port: int, method: str, path: str, body: bytes | None = None, *, authorization: str = "") -> tuple[int, bytes]:
-    """Send one request; returns status and body."""
-    connection = http.client.HTTPConnection(HOST, port, timeout=_ASK_TIMEOUT_S if body is None else 60.0)
+def ask(
+    port: int, method: str, path: str, body: bytes | None = None, *, authorization: str = "", ca: str = ""
+) -> tuple[int, bytes]:
+    """Send one request, over TLS if the file of a CA is given; returns status and body."""
+    connection = connect(HOST, port, _ASK_TIMEOUT_S if body is None else 60.0, ca)
     try:
         headers = {"Content-Type": "application/json"} if body is not None else {}
         connection.request(method, path, body, headers | ({"Authorization": authorization} if authorization else {}))

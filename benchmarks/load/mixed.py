@@ -16,6 +16,7 @@ from benchmarks.servers import ServerError
 from tools import tree
 
 READ, WRITE, EVENTUAL, BOUNDED = "read", "write", "eventual", "bounded"
+KEYED_WRITE = "write with an idempotency key"
 _GRACE_S = 60.0
 _COMMAND = [str(tree.PYTHON), "-m", "benchmarks.load.paced"]
 
@@ -48,8 +49,9 @@ def streams(cluster: Cluster, folder: Path, keys: Sequence[str], shares: dict[st
 def request(kind: str, key: str, index: int, authorization: str = "") -> bytes:
     """Encode a request of one kind for a key."""
     path = requests.entity_path(key)
-    if kind == WRITE:
-        return requests.send("PUT", path, documents.document(index), authorization=authorization)
+    if kind in (WRITE, KEYED_WRITE):
+        put = requests.send("PUT", path, documents.document(index), authorization=authorization)
+        return put if kind == WRITE else requests.with_key(put)
     return requests.get(path if kind == READ else f"{path}?consistency={kind}", authorization=authorization)
 
 

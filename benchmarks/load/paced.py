@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import random
+import ssl
 import sys
 import time
 from array import array
@@ -20,6 +21,8 @@ from typing import cast
 
 import msgspec
 import uvloop
+
+from benchmarks.load.requests import completed
 
 _DRAIN_S = 5.0
 _CONNECT_TIMEOUT_S = 1.0
@@ -55,6 +58,8 @@ class Plan(msgspec.Struct, frozen=True):
     """Requests during the warm-up are not counted."""
     connections_max: int = 128
     """Per server; further requests are queued."""
+    ca: str = ""
+    """The file with the CA of the servers; empty for plain HTTP."""
 
 
 class StreamStatistics(msgspec.Struct, frozen=True):
@@ -130,8 +135,9 @@ class _ScheduledRequest:
 class _Server:
     """The connection pool and request queue of one server."""
 
-    def __init__(self, host: str, port: int, loop: asyncio.AbstractEventLoop, connections_max: int) -> None:
-        self._connections_max = connections_max
+    def __init__(self, host: str, port: int, loop: asyncio.AbstractEventLoop, plan: Plan) -> None:
+        self._connections_max = plan.connections_max
+        self._tls = ssl.create_default_context(cafile=plan.ca) if plan.ca else None
         self._host, self._port, self._loop = host, port, loop
         self._count = 0
         self._open_ones: set[_Connection] = set()
@@ -157,7 +163,7 @@ class _Server:
     async def _open(self) -> None:
         try:
             async with asyncio.timeout(_CONNECT_TIMEOUT_S):
-                await self._loop.create_connection(lambda: _Connection(self), self._host, self._port)
+                await self._loop.create_connection(lambda: _Connection(self), self._host, self._port, ssl=self._tls)
         except OSError:  # a time-out is one, too
             self._count -= 1
             if self.waiting and (sent := self.waiting.popleft()).counts:
@@ -214,7 +220,7 @@ class _Connection(asyncio.Protocol):
     def send(self, sent: _ScheduledRequest) -> None:
         assert self._transport is not None
         self._sent, self._received, self._wanted = sent, b"", 0
-        self._transport.write(sent.request)
+        self._transport.write(completed(sent.request))
 
     def data_received(self, data: bytes) -> None:
         received = self._received = self._received + data if self._received else data
@@ -266,7 +272,7 @@ async def send(plan: Plan) -> LoadReport:
     loop = asyncio.get_running_loop()
     source = random.Random(plan.seed)
     addresses = {(target.host, target.port) for stream in plan.streams for target in stream.targets}
-    servers = {address: _Server(*address, loop, plan.connections_max) for address in addresses}
+    servers = {address: _Server(*address, loop, plan) for address in addresses}
     choices = [_Choice(stream, _StreamRecorder(stream), servers) for stream in plan.streams]
     shares = [stream.share for stream in plan.streams]
     generator_delay_ms = array("d")

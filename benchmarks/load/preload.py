@@ -27,14 +27,14 @@ class _Response(msgspec.Struct):
 _decode = msgspec.json.Decoder(_Response).decode
 
 
-def fill(port: int, keys: Sequence[str], authorization: str = "") -> None:
+def fill(port: int, keys: Sequence[str], authorization: str = "", ca: str = "") -> None:
     """Store a document under every key.
 
     Raises:
         ServerError: An entity was not stored.
     """
     for body in batch_put_bodies(keys, BATCH):
-        check_batch(*ask(port, "POST", "/batch/put", body, authorization=authorization))
+        check_batch(*ask(port, "POST", "/batch/put", body, authorization=authorization, ca=ca))
 
 
 def check_batch(status: int, body: bytes) -> _Response:

@@ -1,8 +1,10 @@
 -- Sends requests from files, drawn at random, and reports what came of them as one line of JSON.
--- Arguments: a seed, and for each thread the host and the port it connects to and its file (for each request its length
--- on a line, then its bytes).
+-- Arguments: a seed, 12 hex digits that no other run has, and for each thread the host and the port it connects to and
+-- its file (for each request its length on a line, then its bytes).
 
-local requests = {}
+local BLANK = "<a new key for each use>"
+local requests, tails = {}, {}  -- a request with an idempotency key is split at its blank
+local run, sent = nil, 0
 local threads = 0
 
 function setup(thread)
@@ -11,13 +13,17 @@ function setup(thread)
 end
 
 function init(args)
-  local host, port, path = args[2 + 3 * number], args[3 + 3 * number], args[4 + 3 * number]
+  local host, port, path = args[3 + 3 * number], args[4 + 3 * number], args[5 + 3 * number]
+  run = string.format("%s%02x", args[2], number)
   wrk.thread.addr = assert(wrk.lookup(host, port)[1], "no address " .. host .. ":" .. port)
   local file = assert(io.open(path, "rb"))
   while true do
     local length = file:read("*l")
     if not length then break end
-    requests[#requests + 1] = file:read(tonumber(length))
+    local text = file:read(tonumber(length))
+    local first, last = text:find(BLANK, 1, true)
+    requests[#requests + 1] = first and text:sub(1, first - 1) or text
+    tails[#requests] = first and text:sub(last + 1)
   end
   file:close()
   assert(#requests > 0, "no requests in " .. path)
@@ -25,7 +31,10 @@ function init(args)
 end
 
 function request()
-  return requests[math.random(#requests)]
+  local at = math.random(#requests)
+  if not tails[at] then return requests[at] end
+  sent = sent + 1
+  return requests[at] .. run .. string.format("%010x", sent) .. tails[at]
 end
 
 function done(summary, latency, _)

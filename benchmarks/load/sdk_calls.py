@@ -14,7 +14,7 @@ import uvloop
 
 from benchmarks.load import documents
 from benchmarks.servers import ServerError
-from themis import AsyncThemisClient
+from themis import AsyncThemisClient, TlsOptions
 from themis.transport import Response
 from themis.transport.coalescing import CoalescingStreamTransport
 from themis.transport.multiplex import Batch
@@ -43,9 +43,9 @@ class _CountingTransport(CoalescingStreamTransport):
 class SdkLoad:
     """A client that keeps its connections between rounds."""
 
-    def __init__(self, endpoints: Sequence[str], token: str, keys: Sequence[str]) -> None:
+    def __init__(self, endpoints: Sequence[str], token: str, ca: str, keys: Sequence[str]) -> None:
         self._runner = asyncio.Runner(loop_factory=uvloop.new_event_loop)
-        self._transport = _CountingTransport(tls=None, pool_size=64, connect_timeout_s=5)
+        self._transport = _CountingTransport(tls=TlsOptions(ca), pool_size=64, connect_timeout_s=5)
         self._client = AsyncThemisClient(endpoints, "bench", token=token, transport=self._transport)
         self._entities = [(key, json.loads(documents.document(index))) for index, key in enumerate(keys)]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 import shutil
 import subprocess
 from collections.abc import Sequence
@@ -39,6 +40,7 @@ class Target:
     host: str
     port: int
     requests: Path
+    has_tls: bool = False
 
 
 class Report(msgspec.Struct, frozen=True):
@@ -112,7 +114,8 @@ def _command(targets: Sequence[Target], connections: int, duration_s: float, see
     each = connections // len(targets)
     command = ["wrk", "--threads", str(len(targets)), "--connections", str(each * len(targets))]
     command += ["--duration", f"{duration_s:.0f}s", "--timeout", "20s", "--script", str(_SCRIPT)]
-    command += [f"http://{targets[0].host}:{targets[0].port}", "--", str(seed)]
+    scheme = "https" if targets[0].has_tls else "http"
+    command += [f"{scheme}://{targets[0].host}:{targets[0].port}", "--", str(seed), secrets.token_hex(6)]
     for target in targets:
         command += [target.host, str(target.port), str(target.requests)]
     return command

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import shutil
+from http.client import HTTPException
 from pathlib import Path
 
 import pytest
 
 from benchmarks import clusters, process, registry, rounds, scenarios
 from benchmarks.clusters import Leaders
-from benchmarks.load import documents
-from benchmarks.load.paced import read_file
+from benchmarks.load import documents, mixed
+from benchmarks.load.paced import Plan, read_file
 from benchmarks.load.preload import fill
 from benchmarks.load.wrk import Report
 from benchmarks.rounds import Effort, Sample
@@ -62,6 +63,23 @@ def test_the_group_of_clusters_runs_all_of_them() -> None:
     modules = Path(scenarios.__file__).parent.glob("cluster_*.py")
 
     assert set(registry.GROUPS["cluster"]) == {module.stem.replace("_", "-") for module in modules}
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(240)
+@pytest.mark.skipif(shutil.which("wrk") is None, reason="wrk is not installed: apt-get install -y wrk")
+def test_both_load_generators_use_tls_and_never_repeat_an_idempotency_key(tmp_path: Path) -> None:
+    with clusters.running(tmp_path / "cluster", 1, shards=1, has_client_tls=True) as cluster:
+        fill(cluster.port, _KEYS, ca=cluster.ca)
+        # A key that came again with another document would be refused, which fails the load.
+        made = {at: mixed.request(mixed.KEYED_WRITE, key, at) for at, key in enumerate(_KEYS)}
+        spread = cluster.spread(tmp_path, "put", _KEYS, made)
+        for seed in (1, 1, 2):
+            assert cluster.contender(spread, 2)(1, seed).report.requests > 0
+        streams = mixed.streams(cluster, tmp_path, _KEYS, {mixed.KEYED_WRITE: 1})
+        assert mixed.run(Plan(20, 1, 1, streams, connections_max=2, ca=cluster.ca)).failed == {}
+        with pytest.raises((OSError, HTTPException)):
+            fill(cluster.port, _KEYS)
 
 
 @pytest.mark.slow

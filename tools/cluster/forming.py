@@ -39,6 +39,7 @@ class Plan:
     base_port: int = 8080
     """Client port of the first node; the next ones follow, peer ports are 1000 above."""
     shards: int = 8
+    """0 leaves their number to the nodes."""
     replicas: int = 3
     hosts: Literal["one", "each"] = "one"
     """With `each`, node N listens on 127.77.0.N and all use the same ports, which allows network faults."""
@@ -55,6 +56,8 @@ class Plan:
     """The `themis-server` to run; empty for this tree's."""
     encrypted: bool = field(default_factory=node_keys.is_default)
     """Whether each node gets a master key of its own, in the folder `keys`."""
+    has_client_tls: bool = False
+    """Whether the client ports speak HTTPS, with the certificates of the peer ports."""
 
 
 def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
@@ -246,19 +249,21 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
             "peer.tls_ca": str(certs / "ca.pem"),
             "peer.tls_cert": str(certs / f"{name}.pem"),
             "peer.tls_key": str(certs / f"{name}-key.pem"),
-            "shards.count": str(plan.shards),
+            **({"shards.count": str(plan.shards)} if plan.shards else {}),
             "shards.replicas": str(plan.replicas),
             "log.format": "json",
             **metadata,
             **plan.settings,
         }
+        if plan.has_client_tls:
+            settings |= {"http.tls_cert": settings["peer.tls_cert"], "http.tls_key": settings["peer.tls_key"]}
         if nodes:
             settings["cluster.join"] = nodes[0].peer
             settings["cluster.join_token_file"] = str(plan.directory / f"{name}.token")
         nodes.append(
             NodeState(
                 id=name,
-                endpoint=f"http://{host}:{port}",
+                endpoint=f"{'https' if plan.has_client_tls else 'http'}://{host}:{port}",
                 peer=f"{host}:{port + PEER_OFFSET}",
                 data=str(home),
                 log=str(plan.directory / f"{name}.log"),

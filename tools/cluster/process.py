@@ -8,6 +8,7 @@ import http.client
 import json
 import os
 import signal
+import ssl
 import subprocess
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -128,12 +129,19 @@ def failure(program: Program) -> str:
     return f"{program.id} stopped. The end of its log ({program.log}):\n{tail}"
 
 
+def connect(host: str, port: int, timeout_s: float, ca: str = "") -> http.client.HTTPConnection:
+    """Return a connection that opens with its first request; with the file of a CA, over TLS."""
+    if not ca:
+        return http.client.HTTPConnection(host, port, timeout=timeout_s)
+    return http.client.HTTPSConnection(host, port, timeout=timeout_s, context=ssl.create_default_context(cafile=ca))
+
+
 def ask(
     node: NodeState, method: str, path: str, body: object = None, timeout_s: float = _ASK_TIMEOUT_S
 ) -> tuple[int, bytes]:
     """Make one request to a node; returns status and body."""
     headers = credentials.authorization()
-    connection = http.client.HTTPConnection(node.client_host, node.client_port, timeout=timeout_s)
+    connection = connect(node.client_host, node.client_port, timeout_s, node.client_ca)
     try:
         if body is None:
             connection.request(method, path, headers=headers)

@@ -58,6 +58,11 @@ class NodeState(msgspec.Struct, kw_only=True):
         """The host of its endpoint."""
         return self.endpoint.partition("://")[2].rpartition(":")[0]
 
+    @property
+    def client_ca(self) -> str:
+        """The file with the CA of its endpoint; empty for plain HTTP."""
+        return self.settings.get("peer.tls_ca", "") if self.endpoint.startswith("https:") else ""
+
 
 class EtcdState(msgspec.Struct, kw_only=True):
     """A member of the cluster's etcd."""
