@@ -13,14 +13,14 @@ import traceback
 from collections.abc import Sequence
 from pathlib import Path
 
-from benchmarks import pages, records, report, revision, rounds
+from benchmarks import pages, records, repeats, report, revision, rounds
 from benchmarks.bench import Bench, IncompleteRunError, Scenario
 from benchmarks.figures import Figure
 from benchmarks.load import flights, wrk
 from benchmarks.machine import examine
 from benchmarks.peers.peer import PeerMissingError
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
-from benchmarks.registry import GROUPS, SCENARIOS
+from benchmarks.registry import FIXED_ROUNDS, GROUPS, SCENARIOS
 from benchmarks.servers import ServerError
 from tools import node_keys, previous, tree
 from tools.cluster.state import ClusterError
@@ -66,7 +66,10 @@ def main(arguments: Sequence[str]) -> int:
     code, has_missed = revision.current(tree.ROOT), False
     try:
         for name in names:
-            record = _run(name, options, scratch_root, code)
+            runs = [_run(name, options, scratch_root, code)]
+            while len(runs) < options.repeat and runs[-1].is_complete:
+                runs.append(_run(name, options, scratch_root, runs[-1].revision))
+            record = repeats.combined(runs)
             code, has_missed = record.revision, has_missed or record.missed
             print(f"    saved {records.save(record, folder).relative_to(tree.ROOT)}", file=sys.stderr)
             print(report.section(record), end="\n\n", flush=True)
@@ -89,6 +92,7 @@ def _parser() -> argparse.ArgumentParser:
         default=["published"],
     )
     parser.add_argument("--quick", action="store_true", help="run short rounds; results stay in .cache/bench")
+    parser.add_argument("--repeat", type=_positive, default=1, metavar="N", help="record the medians of N runs")
     parser.add_argument("--long", action="store_true", help="run `models-search` and `models-series` on more data")
     parser.add_argument("--encrypted", action="store_true", help="encrypt all nodes; results stay in .cache/bench")
     parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
@@ -159,6 +163,7 @@ def _run(name: str, options: argparse.Namespace, scratch_root: Path, code: Measu
         machine,
         tuple(figures),
         failure.replace(str(tree.ROOT), "."),
+        FIXED_ROUNDS.get(name, bench.effort.rounds),
     )
 
 

@@ -56,7 +56,7 @@ def durability(results: Mapping[str, ScenarioRecord]) -> str:
     """Return the yearly odds of losing further volumes before the first is replaced."""
     measured = _measured(results)
     rates = [
-        figure.value
+        (figure.value, report.basis(record))
         for name, record in results.items()
         for figure in record.figures
         if CapacitySize.parse(name) and figure.name.endswith(": replace a node") and figure.value
@@ -64,9 +64,10 @@ def durability(results: Mapping[str, ScenarioRecord]) -> str:
     if not (measured and rates):
         return "Not derived: this needs complete runs of `./themis bench availability capacity`."
     rows, rejoin_s = [], measured[RECOVERY.format("lost-volume")]
+    slowest, basis = min(rates)
     first = _NODES * _VOLUME_LOSSES_PER_YEAR
     for gigabytes in _NODE_GIGABYTES:
-        repair_s = _REACTION_S + rejoin_s + gigabytes * 1000 / min(rates)
+        repair_s = _REACTION_S + rejoin_s + gigabytes * 1000 / slowest
         further = _VOLUME_LOSSES_PER_YEAR * repair_s / _YEAR_S
         odds = map(_odds, (first * 2 * further, first * further**2))
         rows.append((f"{gigabytes:,} GB", f"{repair_s / _HOUR_S:.1f} h", *odds))
@@ -74,7 +75,7 @@ def durability(results: Mapping[str, ScenarioRecord]) -> str:
         report.table(("data per node", "repair time", "two volumes lost, per year", "all three, per year"), rows),
         f"This assumes that {_VOLUME_LOSSES_PER_YEAR:.0%} of volumes fail in a year, and that an operator reacts in "
         f"{_REACTION_S / 60:g} minutes. The node then takes the measured {rejoin_s:.0f} s to rejoin, and copies at "
-        f"{number(min(rates))} MB/s, the slowest measured replacement.",
+        f"{number(slowest)} MB/s, the slowest measured replacement ({basis}).",
     )
 
 

@@ -46,9 +46,10 @@ def measured(results: Mapping[str, ScenarioRecord]) -> str:
         (label, *(_result(recorded[size], name) if size in recorded else NOT_MEASURED for size in sizes))
         for name, label in (_STEPS | _OTHER_FIGURES).items()
     ]
-    legend = "Baselines from the same run are in parentheses, and missed targets in bold."
+    rows.append(("measured with", *(report.basis(recorded[size]) if size in recorded else "" for size in sizes)))
+    legend = "Baselines from the same machine are in parentheses, and missed targets in bold. The machines differ."
     return report.paragraphs(
-        report.table(("step", *map(str, sizes)), rows), f"{legend} {report.provenance(recorded.values())}".strip()
+        report.table(("step", *map(str, sizes)), rows), legend + report.failures(recorded.values())
     )
 
 
@@ -68,10 +69,11 @@ def extrapolated(results: Mapping[str, ScenarioRecord]) -> str:
 
     rows = [(label, *map(_duration, scaled(step, "s"))) for step, label in _STEPS.items() if step not in _NOT_LINEAR]
     rows.append(("disk space of all nodes", *map(_terabytes, scaled(_DISK_STEP, "MB on disk"))))
+    rows.append(("measured with", *(report.basis(recorded[size]) for size in largest)))
     return report.paragraphs(
         report.table(("1 TB, extrapolated", *(f"from {size}" for size in largest)), rows),
-        "**This is a linear extrapolation, not a measurement.** It assumes the same machine, shared by all nodes. "
-        "A terabyte needs more compaction and gains less from the page cache, so it may take longer.",
+        "**This is a linear extrapolation, not a measurement.** A terabyte needs more compaction and gains less "
+        "from the page cache, so it may take longer.",
     )
 
 

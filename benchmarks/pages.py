@@ -10,13 +10,11 @@ from typing import Final
 from benchmarks import availability_tables, capacity_tables, records, report, tables
 from benchmarks.records import ScenarioRecord
 
-WITH_TABLES: Final = ("README.md", "benchmarks/README.md", "docs/operate/sizing.md", "docs/operate/resharding.md")
+WITH_TABLES: Final = ("README.md", "docs/operate/sizing.md", "docs/operate/resharding.md")
 _FULL_REPORT: Final = f"{records.FOLDER}/latest.md"
 ALL: Final = (*WITH_TABLES, _FULL_REPORT)
 TABLES: Final[Mapping[str, Callable[[Mapping[str, ScenarioRecord]], str]]] = {
     "headline": tables.headline,
-    "runs": tables.runs,
-    "missed": tables.missed,
     "cluster": tables.cluster,
     "scale-out": lambda results: tables.grids(results, "scale-out"),
     "move-impact": lambda results: tables.grids(results, "move-impact"),
@@ -35,7 +33,8 @@ def render(root: Path, name: str) -> str:
     """Return one of `ALL` with the results that are stored in a tree."""
     results = records.load(root / records.FOLDER)
     if name == _FULL_REPORT:
-        return report.full_report(results.values())
+        overview = report.paragraphs(tables.runs(results), "## Missed targets", tables.missed(results))
+        return report.full_report(results.values(), overview)
     return with_tables((root / name).read_text(encoding="utf-8"), results)
 
 

@@ -39,6 +39,8 @@ class ScenarioRecord:
     machine: Machine
     figures: tuple[Figure, ...]
     failure: str = ""
+    rounds: int = 1
+    """How often each figure was measured, at least."""
 
     @property
     def missed(self) -> bool:

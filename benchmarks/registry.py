@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
-from benchmarks.models import graphs, memory, relevance, search, series, vectors
+from benchmarks.models import graphs, memory, relevance, search, series, tasks, vectors
 from benchmarks.scenarios import (
     access,
     application,
@@ -73,6 +73,13 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "cluster-rebalance": cluster_rebalance.run,
     "move-impact": move_impact.run,
 }
+FIXED_ROUNDS: Final = {
+    "scale-out": scale_out.ROUNDS,
+    **dict.fromkeys(("models-search", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS),
+    **dict.fromkeys(("large", "models-relevance", "models-memory", "availability", "capacity"), 1),
+    **dict.fromkeys(("cluster-overload", "cluster-rebalance", "move-impact"), 1),
+}
+"""The scenarios whose number of rounds does not follow the effort."""
 GROUPS: Final = {
     "published": tuple(_PUBLISHED),
     "targets": tuple(_TARGETS),

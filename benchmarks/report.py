@@ -12,10 +12,10 @@ from benchmarks.records import ScenarioRecord
 NOT_MEASURED: Final = "not measured"
 
 
-def full_report(records: Iterable[ScenarioRecord]) -> str:
+def full_report(records: Iterable[ScenarioRecord], overview: str) -> str:
     """Return a page with every figure."""
     introduction = "Generated from the records in this folder. [Benchmarks](../README.md) describes the method."
-    return paragraphs("# Benchmark results", introduction, *map(section, records)) + "\n"
+    return paragraphs("# Benchmark results", introduction, overview, *map(section, records)) + "\n"
 
 
 def section(record: ScenarioRecord) -> str:
@@ -24,8 +24,8 @@ def section(record: ScenarioRecord) -> str:
     series = dict.fromkeys(one for figure in figures for one in figure.series)
     return paragraphs(
         f"## {record.scenario}",
-        f"{record.measured_at:%Y-%m-%d %H:%M} UTC, {commit(record)}, {record.took_s:,.0f} s. {processor(record)}, "
-        f"{machine.memory_gib} GiB, {machine.system} {machine.kernel}, {machine.python}, "
+        f"{record.measured_at:%Y-%m-%d %H:%M} UTC, {commit(record)}, {rounds_of(record)}, {record.took_s:,.0f} s. "
+        f"{processor(record)}, {machine.memory_gib} GiB, {machine.system} {machine.kernel}, {machine.python}, "
         f"{machine.syncs_per_s:,.0f} disk syncs per second, load average {machine.load_before} at the start.",
         record.failure and f"**Failed:**\n\n{textwrap.indent(record.failure, '    ')}",
         table(("figure", "result", "target", "verdict", "spread"), map(_figure_row, figures)),
@@ -36,15 +36,19 @@ def section(record: ScenarioRecord) -> str:
 
 
 def provenance(records: Iterable[ScenarioRecord]) -> str:
-    """Say when, on which code and on which machines some records were measured."""
+    """Say when, on which code, on which machines and how often some records were measured."""
     ordered = sorted(records, key=lambda record: record.measured_at)
     if not ordered:
         return ""
     first, last = ordered[0].measured_at.date(), ordered[-1].measured_at.date()
     dates = f"on {first}" if first == last else f"from {first} to {last}"
-    machines, commits = ("; ".join(dict.fromkeys(map(describe, ordered))) for describe in (processor, commit))
-    failures = "".join(f" The run of `{record.scenario}` failed." for record in ordered if record.failure)
-    return f"Measured {dates} ({machines}; {commits}).{failures}"
+    facts = "; ".join(fact for one in (processor, commit, rounds_of) for fact in dict.fromkeys(map(one, ordered)))
+    return f"Measured {dates} ({facts}).{failures(ordered)}"
+
+
+def failures(records: Iterable[ScenarioRecord]) -> str:
+    """Return a sentence for each failed run, to follow another."""
+    return "".join(f" The run of `{record.scenario}` failed." for record in records if record.failure)
 
 
 def commit(record: ScenarioRecord) -> str:
@@ -54,6 +58,21 @@ def commit(record: ScenarioRecord) -> str:
     release = f"release {record.revision.release}, " if record.revision.release else ""
     changes = " with uncommitted changes" if record.revision.is_dirty else ""
     return f"{release}commit `{record.revision.commit[:8]}`{changes}"
+
+
+def release(record: ScenarioRecord) -> str:
+    """Name the release that was measured."""
+    return record.revision.release if record.revision and record.revision.release else "not recorded"
+
+
+def rounds_of(record: ScenarioRecord) -> str:
+    """Say how often the figures were measured."""
+    return "one round" if record.rounds == 1 else f"{record.rounds} rounds"
+
+
+def basis(record: ScenarioRecord) -> str:
+    """Name the release and the rounds on which a figure rests."""
+    return f"release {release(record)}, {rounds_of(record)}"
 
 
 def processor(record: ScenarioRecord) -> str:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
-from benchmarks import failover, registry, replication_lag, report
+from benchmarks import failover, replication_lag, report
 from benchmarks.figures import number
 from benchmarks.load.large import READS
 from benchmarks.models import combined, tasks
 from benchmarks.peers.etcd import Etcd
 from benchmarks.peers.postgres import Postgres
-from benchmarks.records import CapacitySize, ScenarioRecord
+from benchmarks.records import ScenarioRecord
 from benchmarks.report import NOT_MEASURED
 from benchmarks.scenarios import (
     application,
@@ -67,6 +67,7 @@ class Comparison(NamedTuple):
         return self.workload, self.other, f"{_range(costs, digits=2)} ×", verdict
 
 
+_BASIS: Final = ("release", "rounds")
 _TIE: Final = 1.1
 """Costs within this factor of each other count as equal."""
 _FAILOVER: Final = QuotedRow(
@@ -156,12 +157,12 @@ def headline(results: Mapping[str, ScenarioRecord]) -> str:
     machines = dict.fromkeys(report.processor(record) for _, record in (*found, *quoted) if record)
     return report.paragraphs(
         report.table(
-            ("workload", "compared with", "relative CPU time (lower is better)", "ThemisDB is", "release"),
-            [(*row.cells(record), _release(record)) for row, record in found],
+            ("workload", "compared with", "relative CPU time (lower is better)", "ThemisDB is", *_BASIS),
+            [(*row.cells(record), *_basis(record)) for row, record in found],
         ),
         report.table(
-            ("workload", "result", "release"),
-            [(row.workload, row.result(record), _release(record)) for row, record in quoted],
+            ("workload", "result", *_BASIS),
+            [(row.workload, row.result(record), *_basis(record)) for row, record in quoted],
         ),
         f"Machines: {'; '.join(machines)}." if machines else "",
     )
@@ -186,14 +187,8 @@ def grids(results: Mapping[str, ScenarioRecord], scenario: str) -> str:
 
 
 def runs(results: Mapping[str, ScenarioRecord]) -> str:
-    """Return the latest run of every scenario."""
-    rows = []
-    for scenario in registry.SCENARIOS:
-        found = [
-            record for name, record in results.items() if scenario == ("capacity" if CapacitySize.parse(name) else name)
-        ]
-        rows += [_run_row(record) for record in found] or [(scenario, NOT_MEASURED, "", "", "")]
-    return report.table(("scenario", "targets met", "date", "code", "machine"), rows)
+    """Return a row for each record."""
+    return report.table(("scenario", "targets met", "date", "code", "rounds"), map(_run_row, results.values()))
 
 
 def missed(results: Mapping[str, ScenarioRecord]) -> str:
@@ -211,19 +206,18 @@ def _run_row(record: ScenarioRecord) -> tuple[str, ...]:
     verdicts = [figure.verdict for figure in record.figures if figure.target]
     met = f"{verdicts.count('met')} of {len(verdicts)}" if verdicts else "no targets"
     return (
-        f"[{record.scenario}](results/latest.md#{record.scenario})",
+        f"[{record.scenario}](#{record.scenario})",
         met if record.is_complete else "**incomplete run**",
         str(record.measured_at.date()),
         report.commit(record),
-        report.processor(record),
+        str(record.rounds),
     )
 
 
-def _release(record: ScenarioRecord | None) -> str:
+def _basis(record: ScenarioRecord | None) -> tuple[str, str]:
     if record is None:
-        return ""
-    release = record.revision.release if record.revision and record.revision.release else "not recorded"
-    return f"{release}, failed run" if record.failure else release
+        return "", ""
+    return report.release(record) + (", failed run" if record.failure else ""), str(record.rounds)
 
 
 def _quote(rows: Sequence[QuotedRow], results: Mapping[str, ScenarioRecord]) -> str:

@@ -26,6 +26,9 @@ from benchmarks.load.requests import completed
 
 _DRAIN_S = 5.0
 _CONNECT_TIMEOUT_S = 1.0
+_HANDSHAKE_TIMEOUT_S = 10.0
+_TLS_CONNECTIONS_MAX = 32
+"""Requests queue during the first handshakes, and a further connection for each would prolong that."""
 _NAP_S = 0.001
 # Times are of time.monotonic(): that of uvloop stands still during a turn, and counts whole milliseconds.
 
@@ -136,7 +139,7 @@ class _Server:
     """The connection pool and request queue of one server."""
 
     def __init__(self, host: str, port: int, loop: asyncio.AbstractEventLoop, plan: Plan) -> None:
-        self._connections_max = plan.connections_max
+        self._connections_max = min(plan.connections_max, _TLS_CONNECTIONS_MAX) if plan.ca else plan.connections_max
         self._tls = ssl.create_default_context(cafile=plan.ca) if plan.ca else None
         self._host, self._port, self._loop = host, port, loop
         self._count = 0
@@ -162,7 +165,7 @@ class _Server:
 
     async def _open(self) -> None:
         try:
-            async with asyncio.timeout(_CONNECT_TIMEOUT_S):
+            async with asyncio.timeout(_HANDSHAKE_TIMEOUT_S if self._tls else _CONNECT_TIMEOUT_S):
                 await self._loop.create_connection(lambda: _Connection(self), self._host, self._port, ssl=self._tls)
         except OSError:  # a time-out is one, too
             self._count -= 1

@@ -47,6 +47,7 @@ _CLIFF_RATIO: Final = 20
 _PEER_GOAL: Final = 5
 _PLAIN_GOAL: Final = 2
 _PEER_GRADE: Final = 0.9
+ROUNDS: Final = 3
 _ROUND_SHARE: Final = 0.075
 """Of a round of other scenarios, since there are 73 tasks."""
 _MS: Final = 1000
@@ -190,7 +191,7 @@ def measure(bench: Bench, on: Node, task: Task) -> Outcome:
             ask(params)
         process.wait_until_quiet(on.pid, timeout_s=QUIET_S)
         answers = [[side.ask(params) for params in task.inputs] for side in sides]
-        effort = replace(bench.effort, rounds=3, round_s=bench.effort.round_s * _ROUND_SHARE)
+        effort = replace(bench.effort, rounds=ROUNDS, round_s=bench.effort.round_s * _ROUND_SHARE)
         times = rounds.alternate(effort, [_contender(side, task.inputs) for side in sides])
     except ThemisError as error:
         return Outcome(task, error=str(error).splitlines()[0])

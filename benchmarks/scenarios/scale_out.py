@@ -28,7 +28,7 @@ _CLIENTS: Final = 8
 _REQUESTS_PER_CLIENT: Final = len(REQUESTS)
 """In one round, so that a round of the mix has every request equally often."""
 _WARM_UP_ROUNDS: Final = 3
-_ROUNDS: Final = 3
+ROUNDS: Final = 3
 _ORDERS: Final = 4000
 """The requests read as much at any size, and eight copies have to be loaded."""
 _IDLE_S: Final = 2.0
@@ -131,7 +131,7 @@ def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dic
         idle_cores = process.idle_cores(cluster.pids, _IDLE_S)
         results = {}
         for workload in chosen:
-            seeds = range(_WARM_UP_ROUNDS + _ROUNDS)
+            seeds = range(_WARM_UP_ROUNDS + ROUNDS)
             taken = [_round(clients, cluster.pids, idle_cores, workload, seed) for seed in seeds]
             costs, answers = zip(*taken[_WARM_UP_ROUNDS:], strict=True)
             series = Series(f"{_nodes(count)}: {workload.name}", "CPU-ms", costs)

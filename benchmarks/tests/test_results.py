@@ -13,7 +13,7 @@ from benchmarks import __main__ as runner
 from benchmarks import capacity_tables, pages, records, registry, report, revision, rounds, tables
 from benchmarks.bench import Bench
 from benchmarks.capacity.steady_client import ClientReport
-from benchmarks.figures import Figure, Series, Threshold
+from benchmarks.figures import Figure, Grid, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
 from benchmarks.scenarios import capacity, points
@@ -69,6 +69,24 @@ def test_a_run_continues_after_a_failure_and_keeps_its_results_when_interrupted(
     )
     assert f"| 123,000 points per CPU-second | {measured.revision.release} |" in (checkout / "README.md").read_text()
     assert revision.current(checkout) == measured.revision
+
+
+def test_repeated_runs_give_medians_but_hide_no_failed_request(checkout, monkeypatch):
+    def figures(seconds, failed):
+        grid = Grid(("step", "s", "failed"), (("load", f"{seconds:,}", str(failed)),))
+        return [Figure("load", seconds, "s", grid=grid), Figure("failed", failed, "requests", Threshold(1, False))]
+
+    runs = [figures(1100, 0), figures(80, 2), figures(900, 0)]
+    monkeypatch.setitem(registry.SCENARIOS, "cluster-rebalance", Mock(side_effect=runs))
+
+    assert runner.main(["cluster-rebalance", "points", "--repeat=3"]) == 1
+
+    once, often = records.load(checkout / records.FOLDER).values()
+    assert (once.rounds, often.rounds) == (3, 3 * rounds.FULL.rounds)
+    assert [figure.value for figure in once.figures] == [900, 2]
+    assert once.grids[0].rows == (("load", "900", "2"),)
+    assert once.figures[0].series[0].rounds == (1100, 80, 900)
+    assert "; 3 rounds)" in report.provenance([once])
 
 
 @pytest.mark.parametrize(("value", "status"), [(1, 1), (200_000, 0), (None, 0)])
