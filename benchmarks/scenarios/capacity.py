@@ -25,6 +25,8 @@ from themis_server.portability import machine_memory_bytes
 from tools.cluster import usage
 from tools.cluster.state import ClusterError
 
+_SHARDS: Final = 8
+"""The rebalances fill a ninth and a tenth."""
 _SAMPLE_S: Final = 0.5
 _PROGRESS_S: Final = 30.0
 _QUIET_TIMEOUT_S: Final = 180.0
@@ -83,7 +85,9 @@ def run(bench: Bench) -> list[Figure]:
     try:
         budget_bytes = machine_memory_bytes() // 2 // bench.nodes
         program = str(bench.server or "")
-        with clusters.running(folder, bench.nodes, program=program, memory__budget_bytes=str(budget_bytes)) as cluster:
+        with clusters.running(
+            folder, bench.nodes, shards=_SHARDS, program=program, memory__budget_bytes=str(budget_bytes)
+        ) as cluster:
             results.extend(_steps(bench, cluster, count))
         shutil.rmtree(folder)
         if bench.has_baseline:

@@ -11,6 +11,7 @@ from benchmarks.load import mixed
 from benchmarks.moves import LIGHT_RATE_PER_S, TransferRun, Trials
 
 _NODES: Final = 4
+_SHARDS: Final = 8
 _DOCUMENTS: Final = 300_000
 _DOCUMENTS_QUICK: Final = 40_000
 _HEAD: Final = ("transfer", "MB/s", "p50 before, ms", "p50 during, ms", "p99 before, ms", "p99 during, ms")
@@ -18,7 +19,7 @@ _HEAD: Final = ("transfer", "MB/s", "p50 before, ms", "p50 during, ms", "p99 bef
 
 def run(bench: Bench) -> list[Figure]:
     """Run the same rebalance in each mode, rolling it back in between; then transfer a replica."""
-    with clusters.running(bench.scratch / "cluster", _NODES) as cluster:
+    with clusters.running(bench.scratch / "cluster", _NODES, shards=_SHARDS) as cluster:
         trials = Trials(bench, cluster, _DOCUMENTS_QUICK if bench.effort is rounds.QUICK else _DOCUMENTS, 1)
         runs = {mode: trials.rebalance(mode, LIGHT_RATE_PER_S) for mode in ("fast", "gradual")}
         runs["replica transfer"] = trials.transfer_replica()

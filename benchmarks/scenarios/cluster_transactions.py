@@ -12,6 +12,7 @@ from benchmarks.scenarios.cluster_put import CONNECTIONS, puts
 
 CPU_TARGET = Threshold(4, at_least=False)
 LATENCY_TARGET = Threshold(2.5, at_least=False)
+_SHARDS = 8
 _KEYS = 20_000
 _US_PER_S = 1e6
 
@@ -20,7 +21,7 @@ def run(bench: Bench) -> list[Figure]:
     """Measure the commit request with wrk."""
     keys = documents.uuids(_KEYS)
     bench.say("starting three nodes")
-    with clusters.running(bench.scratch / "cluster") as cluster:
+    with clusters.running(bench.scratch / "cluster", shards=_SHARDS) as cluster:
         pairs = _pairs(keys, cluster.leaders())
         return _commit_request(bench, cluster, keys, pairs)
 

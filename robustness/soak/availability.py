@@ -6,10 +6,11 @@ import asyncio
 import random
 import shutil
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from datetime import UTC, datetime
+from itertools import groupby
 from pathlib import Path
 from typing import Final
 
@@ -42,23 +43,13 @@ _RUN_ERRORS: Final = (ClusterError, NetworkUnavailable, previous.PreviousError, 
 
 def run(events: Sequence[Event], rate_per_s: float, out: Path, *, may_skip: bool = False) -> AvailabilityReport:
     """Write the report and the logs to `out`. Unless `may_skip`, an event that cannot be played here is a failure."""
-    report, load = AvailabilityReport(rate_per_s), OpenLoop(rate_per_s)
+    report = AvailabilityReport(rate_per_s)
     try:
-        program = str(previous.prepare().program) if events[0].name == UPGRADE else ""
-        with _cluster(program, report, out) as context:
-            lacking = missing(context.cluster)
-            for event in events:
-                if reasons := [lacking[need] for need in event.needs if need in lacking]:
-                    report.skipped[event.name] = ", ".join(reasons)
-                    continue
-                print(f"{event.name}: {event.about}", flush=True)
-                if event.prepare is not None:
-                    event.prepare(context)
-                wait_recovered(context.cluster)
-                # A new loop each time, because only new threads follow this one into a network namespace.
-                asyncio.run(_measure(event, replace(context, notes=[]), load, report))
-                if event.name in _SATURATED_EVENTS:
-                    asyncio.run(_saturate(event, replace(context, notes=[]), report))
+        # An upgraded cluster keeps the shards of its release, so the other events get a new one.
+        for is_upgrade, played in groupby(events, lambda event: event.name == UPGRADE):
+            program = str(previous.prepare().program) if is_upgrade else ""
+            with _cluster(program, report, out / (UPGRADE if is_upgrade else "availability")) as context:
+                _play(played, context, report)
     except _RUN_ERRORS as error:
         report.verdicts.append(verdict("run", [repr(error)], 1))
     if report.skipped and not may_skip:
@@ -67,13 +58,30 @@ def run(events: Sequence[Event], rate_per_s: float, out: Path, *, may_skip: bool
     return report
 
 
+def _play(events: Iterable[Event], context: FaultContext, report: AvailabilityReport) -> None:
+    lacking, load = missing(context.cluster), OpenLoop(report.rate_per_s)
+    for event in events:
+        if reasons := [lacking[need] for need in event.needs if need in lacking]:
+            report.skipped[event.name] = ", ".join(reasons)
+            continue
+        print(f"{event.name}: {event.about}", flush=True)
+        if event.prepare is not None:
+            event.prepare(context)
+        wait_recovered(context.cluster)
+        # A new loop each time, because only new threads follow this one into a network namespace.
+        asyncio.run(_measure(event, replace(context, notes=[]), load, report))
+        if event.name in _SATURATED_EVENTS:
+            asyncio.run(_saturate(event, replace(context, notes=[]), report))
+
+
 @contextmanager
-def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[FaultContext]:
+def _cluster(program: str, report: AvailabilityReport, log_prefix: Path) -> Iterator[FaultContext]:
     with tempfile.TemporaryDirectory(prefix="soak-", dir=tree.CACHE) as scratch, Undo() as undo:
         plan = forming.Plan(
             defaults="0.7",
             directory=Path(scratch),
             base_port=ports.block(),
+            shards=0,
             hosts="each",
             program=program,
             encrypted=False,
@@ -88,7 +96,7 @@ def _cluster(program: str, report: AvailabilityReport, out: Path) -> Iterator[Fa
             report.verdicts.append(logs.check({name: node.read_log(0) for name, node in cluster.nodes.items()}, ()))
             for node in cluster.nodes.values():
                 node.kill()
-                shutil.copyfile(node.log, out / f"availability-{node.log.name}")
+                shutil.copyfile(node.log, f"{log_prefix}-{node.log.name}")
             for proxy in context.proxies.values():
                 proxy.stop()
             if context.network is not None:

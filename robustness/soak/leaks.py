@@ -89,7 +89,7 @@ def _run(scratch: Path, rate_per_s: float, out: Path, report: SoakReport) -> Non
         defaults="0.7",
         directory=scratch / "cluster",
         nodes=5,
-        shards=5,
+        shards=5,  # so little data would stay in one, and leave two nodes and the commit protocol idle
         base_port=ports.block(),
         encrypted=True,
         settings=settings,
