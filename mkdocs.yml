@@ -298,3 +298,4 @@ nav:
       - 0062 Bulk data travels as sorted runs: adr/0062-bulk-data-travels-as-sorted-runs.md
       - 0063 A script is one query plan: adr/0063-a-script-is-one-plan.md
       - 0064 Nodes with seeds wait for init: adr/0064-nodes-with-seeds-wait-for-init.md
+      - 0065 A cluster starts with one shard, and splits by size and load: adr/0065-shards-follow-size-and-load.md

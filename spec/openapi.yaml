@@ -7198,6 +7198,7 @@ components:
           type: array
           description: The entities.
           items: {$ref: '#/components/schemas/LoadItem'}
+        expected_bytes: {description: 'In the first request of a load: about how large all of it is. The cluster may split its shards first.', $ref: '#/components/schemas/Count'}
     LoadItem:
       type: object
       description: One entity to load.
@@ -10124,7 +10125,7 @@ components:
           description: '`planned` is the result of a dry run. `done`, `failed` and `canceled` have ended.'
         status: {type: string, description: The state in words.}
         rebalance_id: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Grows by one with each rebalance; absent if this one is not stored.}
-        kind: {type: string, enum: [rebalance, automatic, split, merge, remove, rollback, move], description: What started it; `automatic` if nodes joined.}
+        kind: {type: string, enum: [rebalance, automatic, split, merge, remove, rollback, move], description: What started it; `automatic` if the cluster did.}
         by: {type: string, enum: [size, load], description: What it evens out.}
         mode: {type: string, enum: [gradual, fast], description: Whether it yields to client requests.}
         max_bytes_per_s: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The limit on its transfer rate; 0 for none.}
@@ -10138,6 +10139,7 @@ components:
           type: array
           description: The plan.
           items: {$ref: '#/components/schemas/RebalanceMove'}
+        reason: {type: string, description: Why an automatic one started.}
     RebalanceMove:
       type: object
       description: A move of hash ranges from one shard to another.

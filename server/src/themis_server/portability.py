@@ -241,6 +241,12 @@ def machine_memory_bytes(root: Path = Path("/")) -> int:
     return min([_physical_bytes(), *memory_limits(root).values()])
 
 
+def cpu_limit(root: Path = Path("/")) -> float:
+    """Return the cores that this process's control groups (v2) allow; infinity without a limit."""
+    quotas = [line.split() for group in _control_groups(root) for line in _lines(group / "cpu.max")]
+    return min([int(quota) / int(period) for quota, period in quotas if quota != "max"], default=float("inf"))
+
+
 def memory_limits(root: Path = Path("/")) -> dict[Path, int]:
     """Return those of this process's control groups that allow less than the machine has, with their limits."""
     limits = {}

@@ -44,7 +44,7 @@ const COLORS: Partial<Record<Job["state"], "primary" | "warning" | "success" | "
 };
 const KINDS = {
     rebalance: "evening out",
-    automatic: "started by joining nodes",
+    automatic: "started automatically",
     split: "splitting a shard",
     merge: "merging two shards",
     remove: "removing a shard",
@@ -68,6 +68,7 @@ function JobView({ job, buttons }: { job: Job; buttons: ReactNode }) {
                 <Chip role="status" label={state} color={COLORS[state]} />
                 <Box sx={{ ml: "auto" }}>{buttons}</Box>
             </Row>
+            {job.reason && <span>Why: {job.reason}.</span>}
             {job.error && (
                 <Alert severity="error">
                     <AlertTitle>{job.error}</AlertTitle>

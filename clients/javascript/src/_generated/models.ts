@@ -712,6 +712,12 @@ export interface LoadItem {
 export interface LoadRequest {
   /** The entities. */
   readonly items: readonly LoadItem[];
+
+  /**
+   * In the first request of a load: about how large all of it is. The cluster
+   * may split its shards first.
+   */
+  readonly expected_bytes?: number;
 }
 
 /** What a load has left out. */
@@ -4833,7 +4839,7 @@ export interface Rebalance {
   /** Grows by one with each rebalance; absent if this one is not stored. */
   readonly rebalance_id?: number;
 
-  /** What started it; `automatic` if nodes joined. */
+  /** What started it; `automatic` if the cluster did. */
   readonly kind?: string;
 
   /** What it evens out. */
@@ -4865,6 +4871,9 @@ export interface Rebalance {
 
   /** The plan. */
   readonly moves: readonly RebalanceMove[];
+
+  /** Why an automatic one started. */
+  readonly reason?: string;
 }
 
 /** A verification to start or continue. */

@@ -30,7 +30,7 @@ def recommendations(topology: Topology, reports: Iterable[NodeReport]) -> Iterat
             "run `themis-admin upgrade finalize`"
         )
     for name, recommendation in RECOMMENDATIONS.items():
-        if nodes := [report.node_id for report in known if name in report.lacking]:
+        if recommendation.benefit and (nodes := [report.node_id for report in known if name in report.lacking]):
             who = "the cluster" if len(nodes) == len(known) else ", ".join(sorted(nodes))
             verb = "lack" if 1 < len(nodes) < len(known) else "lacks"
             yield f'{who} {verb} {recommendation.benefit} ({name}); set defaults = "{RECOMMENDED}"'

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import math
 import secrets
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
 
+from themis_server.backup.capture import CHUNK_BYTES
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
@@ -88,6 +90,8 @@ class Restorer:
                 return RestoreStatus("done", expected, restore.state.job_id, 1.0, restore.state.notes)
             _require_wanted(restore.state)
         inventory = await self._staging.inventory(plan, overwrite=overwrite, is_first=is_first)
+        if restore is None or restore.state.ended_ms:
+            await self._gateway.before_bulk_load(_divisible_bytes(plan))
         if restore is None or restore.state.ended_ms or is_first:
             state = RestoreState("", _describe(plan, overwrite=overwrite), sum(expected), overwrite, inventory.replaced)
             restore = await self._begin(restore_id, restore, state)
@@ -184,6 +188,15 @@ def _require_wanted(state: RestoreState) -> None:
         raise job_conflict(f"the restore is paused; `themis-admin jobs resume {state.job_id}` resumes it")
     if state.phase in ("canceling", "canceled"):
         raise conflict(f"the job {state.job_id} was canceled, which drops what the restore had loaded")
+
+
+def _divisible_bytes(plan: Plan) -> int:
+    """Estimate what a restore loads, without its largest colocated namespace. A last chunk may be nearly empty."""
+    sizes = Counter[str]()
+    for collection, expected in zip(plan.definitions.collections, plan.expectations, strict=True):
+        sizes[collection.namespace] += max(expected.chunks - 1, 0) * CHUNK_BYTES
+    colocated = [size for name, size in sizes.items() if plan.definitions.namespaces[name].slot is not None]
+    return sizes.total() - max(colocated, default=0)
 
 
 def _describe(plan: Plan, *, overwrite: bool) -> str:

@@ -166,6 +166,48 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = False
+    auto_split: Annotated[
+        bool,
+        Meta(
+            description=(
+                "Split shards as data, load and the cluster grow, even out their sizes, and spread their leaders by "
+                "load. Set it on all nodes."
+            )
+        ),
+    ] = False
+    split_bytes: Annotated[
+        int,
+        Meta(
+            ge=64 * _KIB,
+            le=1024 * _GIB,
+            description=(
+                "With auto_split: the size beyond which a shard is split, up to one shard per node. From eight times "
+                "this size, splitting goes on up to four per node."
+            ),
+        ),
+    ] = 512 * _MIB
+    split_cpu: Annotated[
+        float,
+        Meta(
+            ge=0.01,
+            le=64,
+            description=(
+                "With auto_split: the share of a core, or of a container's lower limit, from which a leader's process "
+                "counts as busy. Its load is then spread over other nodes, if there are any."
+            ),
+        ),
+    ] = 0.7
+    split_after_s: Annotated[
+        float,
+        Meta(
+            ge=1,
+            le=3600,
+            description=(
+                "With auto_split: the period over which load is averaged. Splitting pauses for 30 periods after an "
+                "operator's rebalance, and for 720 after a cancellation, failure, rollback, merge or removal."
+            ),
+        ),
+    ] = 120.0
     auto_finalize: Annotated[
         bool,
         Meta(

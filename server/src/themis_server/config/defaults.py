@@ -28,10 +28,10 @@ DEFAULTS: Final = Setting(
 
 
 class Recommendation(NamedTuple):
-    """A recommended value, and what a cluster lacks without it."""
+    """A recommended value, and what a cluster lacks without it: nothing, if it only goes with another one."""
 
     value: Value
-    benefit: str
+    benefit: str = ""
 
 
 RECOMMENDATIONS: Final = {
@@ -39,6 +39,12 @@ RECOMMENDATIONS: Final = {
     "cluster.auto_finalize": Recommendation(False, "rollback of a complete upgrade"),
     "catalog.primary_key_index": Recommendation(True, "ranges and order on primary keys"),
     "memory.kill_workers_at": Recommendation(0.9, "protection from a container's memory limit"),
+    "cluster.auto_split": Recommendation(True, "automatic splitting and balancing of shards"),
+    "shards.count": Recommendation(1),
+    # One shard must hold what eight did.
+    "idempotency.records_max": Recommendation(80_000_000),
+    "idempotency.generated_records_max": Recommendation(800_000),
+    "raft.log_retain_shards": Recommendation(8),
 }
 """All that `defaults = "0.7"` changes. Once that release is out, a further change needs a new value of `defaults`."""
 

@@ -109,9 +109,11 @@ def load_with_origins(
 def _select_defaults(collector: _Collector) -> None:
     if collector.values.get(DEFAULTS.name) != RECOMMENDED:
         return
-    for name, recommendation in RECOMMENDATIONS.items():
+    values = {name: recommendation.value for name, recommendation in RECOMMENDATIONS.items()}
+    values["shards.count"] = collector.values.get("node.processes", values["shards.count"])
+    for name, value in values.items():
         if name not in collector.values:
-            collector.values[name], collector.origins[name] = recommendation.value, f'defaults = "{RECOMMENDED}"'
+            collector.values[name], collector.origins[name] = value, f'defaults = "{RECOMMENDED}"'
 
 
 def _divide_memory(collector: _Collector, machine_bytes: int) -> None:

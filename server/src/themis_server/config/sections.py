@@ -376,7 +376,10 @@ class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_
 class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """Sharding. Read only when a cluster is created; from then on the values are stored in the topology."""
 
-    count: Annotated[int, Meta(ge=1, le=2048, description="Number of shards (Raft groups) of a new cluster.")] = 8
+    count: Annotated[
+        int,
+        Meta(ge=1, le=2048, description="Shards (Raft groups) of a new cluster. The recommended 1 is per process."),
+    ] = 8
     virtual_nodes: Annotated[
         int, Meta(ge=1, le=4096, description="Tokens of each shard on the hash ring of a new cluster.")
     ] = 150
@@ -435,6 +438,9 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             description="Log retained per shard for a lagging replica; one that is further behind gets a snapshot.",
         ),
     ] = 64 * _MIB
+    log_retain_shards: Annotated[
+        int, Meta(ge=1, le=64, description="A node with fewer shards divides the retention of so many among them.")
+    ] = 1
     snapshot_chunk_bytes: Annotated[
         int, Meta(ge=16 * _KIB, le=16 * _MIB, description="Chunk size for snapshot transfers.")
     ] = _MIB

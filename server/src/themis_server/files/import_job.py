@@ -201,7 +201,8 @@ class ImportJob:
             if not (self._work.done() or self._is_deleted):
                 raise not_ready("the import has stopped, but is still cleaning up; retry")
 
-    async def _run_load(self, task: Read, principal: Principal, _: Execution) -> None:
+    async def _run_load(self, task: Read, principal: Principal, load: Execution) -> None:
+        await self._resources.loads.expect(load.job, self.upload.size)
         await self._run(task, principal)
         if self.status.state != "done":
             raise JobFailedError

@@ -20,6 +20,12 @@ class PieceIngestion:
         self._check_document = check_document
         self._loader = RunLoader(gateway)
 
+    async def expect(self, namespace: str, size_bytes: int) -> None:
+        """Have the shards split for a load, unless it goes to one anyway, or a quota may stop it early."""
+        gateway = self._gateway
+        if namespace not in gateway.catalog_sync.catalog.ids.slots and not gateway.storage_quotas.is_limited(namespace):
+            await gateway.before_bulk_load(size_bytes)
+
     async def ingest(self, handle: CollectionHandle, rows: PieceSource, size_bytes: int) -> list[int]:
         """Ingest what it can of a piece, and return the positions of those rows; raises `ThemisServerError`."""
         collection, schema, writes = handle.collection, handle.collection.schema, self._gateway.writes

@@ -61,6 +61,10 @@ class ImportJobs(InProcessJobs):
             detail = f"a staged import creates its collection, but {name!r} exists; drop it, or leave out `staged`"
             raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, detail)
 
+    async def expect(self, job: Job, size_bytes: int) -> None:
+        """Prepare the shards for a file."""
+        await self._pieces.expect(job.namespace, size_bytes)
+
     async def stage(self, load: Execution, model: str, principal: Principal) -> str:
         """Create the staging collection, and return its name."""
         await self.require_stageable(load.job.namespace, load.job.collection, principal)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+from collections.abc import Awaitable, Callable
 from functools import partial
 from math import inf
 
@@ -90,6 +92,8 @@ class Gateway:
         self.catalog_sync = catalog_sync
         self.jobs = jobs
         self.ingestion = ingestion
+        self.before_bulk_load: Callable[[int], Awaitable[None]] = lambda _: asyncio.sleep(0)
+        """Lets the cluster split its shards for about so many bytes that can be spread over them."""
         self.routing = shards.routing
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)

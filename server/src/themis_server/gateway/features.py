@@ -29,6 +29,7 @@ class Feature(Enum):
     GENERATORS = "generators other than now and uuid", "0.7"
     PRIMARY_KEY_INDEX = "the option primary_key_index", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
+    AUTO_SPLIT = "automatic splitting", "0.7"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

@@ -19,6 +19,7 @@ from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_of
+from themis_server.storage.table_files import TableFiles
 from themis_server.worker.messages import SnapshotInfo
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
@@ -37,6 +38,10 @@ class StateDatabase(WatchableEngine, Reader, Protocol):
 
     def table_bytes(self) -> int:
         """Return the size of the SST files."""
+        ...
+
+    def table_files(self) -> TableFiles:
+        """Return their key ranges and sizes."""
         ...
 
     @property

@@ -94,6 +94,7 @@ def commit(topology: Topology, move_id: int, attempt: int) -> Topology:
         _with_move(topology, replace(move, state="committed", committed_at=epoch)),
         tokens=packed_tokens.reassigned(topology.tokens, HashRanges(move.ranges), shard_id(move.target)),
         tokens_since=epoch,
+        shard_weights=(),
         shards=tuple(
             replace(shard, ranges_since=epoch) if shard.group in (move.source, move.target) else shard
             for shard in topology.shards

@@ -161,6 +161,8 @@ class Topology(msgspec.Struct, frozen=True):
     """Every shard that owns keys has reached it, and no replica serves reads below it. Conversions raise it, together
     with `tokens_since`.
     """
+    shard_weights: tuple[tuple[int, int], ...] = ()
+    """Groups with their relative load at the last overload, by which leaders are spread; others weigh 1."""
 
     @property
     def is_standalone(self) -> bool:

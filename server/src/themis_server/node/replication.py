@@ -151,6 +151,7 @@ class ReplicationService:
             compact_entries=raft.log_compact_entries,
             compact_bytes=raft.log_compact_bytes,
             retain_bytes=raft.log_retain_bytes,
+            retain_shards=raft.log_retain_shards,
             sync=raft.fsync,
             lease_reads=raft.lease_reads,
         )

@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from themis_server.admin.rebalance.automatic import AutomaticRebalancer
 from themis_server.admin.rebalance.monitor import RebalanceMonitor
 from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
@@ -16,11 +17,13 @@ from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.moves.salvage import salvage
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers
+from themis_server.maintenance.node_usage import Disk, NodeUsage
 from themis_server.maintenance.point_usage import PointUsage
 from themis_server.maintenance.shard_reaper import ShardReaper
 from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.maintenance.verify.replicas import ReplicaScans
 from themis_server.maintenance.verify.verifier import ShardVerifier
+from themis_server.metadata.rebalance.policy import Settings
 from themis_server.node.shard_sizes import ShardSizes
 from themis_server.peer import Handler
 
@@ -52,17 +55,22 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls, points)
     operations = RebalanceOperations(records, usage, health, clock)
     progress = ProgressReader(health, moves.progress, clock)
-    monitor = RebalanceMonitor(
-        operations,
-        records,
-        progress,
-        components.topology,
-        health,
-        clock,
-        components.instruments,
-        is_elected,
-        automatic=config.cluster.auto_rebalance,
+    monitor = RebalanceMonitor(records, progress, clock, components.instruments, is_elected)
+    cluster = config.cluster
+    settings = Settings(
+        cluster.auto_rebalance, cluster.auto_split, cluster.split_bytes, cluster.split_cpu, cluster.split_after_s
     )
+
+    def free_bytes() -> int:
+        report = health.report(config.node.id)
+        return 0 if report is None else max(report.disk_free_bytes - config.storage.disk_reserve_bytes, 0)
+
+    disk = Disk(free_bytes, components.state.table_files)
+    node_usage = NodeUsage(gateway.routing, gateway.router, components.catalog, calls, disk, clock)
+    automatic = AutomaticRebalancer(
+        settings, operations, records, node_usage, health, components.catalog, clock, is_elected
+    )
+    gateway.before_bulk_load = automatic.before_bulk_load
     gateway.jobs.register(RebalanceResumer(operations, records, progress, components.topology, monitor.report))
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
     scans = ReplicaScans(
@@ -76,12 +84,14 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
         RebalanceHandlers(
             operations, records, progress, verifier, gateway.catalog_sync, strict_json=config.limits.strict_json
         ),
-        {**usage.handlers(), **reaper.handlers(), **scans.handlers()},
+        {**usage.handlers(), **node_usage.handlers(), **reaper.handlers(), **scans.handlers()},
         {
             "moves": moves.run,
             "rebalance-watch": records.follow,
             "rebalance-monitor": monitor.run_once,
+            "automatic-rebalance": automatic.run_once,
             "load-sampling": usage.run,
+            "usage-sampling": partial(node_usage.run, cluster.split_after_s),
             "shard-sizes": sizes.run,
             "shard-deletion": reaper.run,
         },

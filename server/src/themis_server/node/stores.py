@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.config.defaults import RECOMMENDED
 from themis_server.node.encryption import unlock, update_recovery_key
 from themis_server.node.local_values import DiskMetadataCache, restore_spare_copy
 from themis_server.node.lost_state import can_rebuild_state
@@ -161,7 +162,8 @@ def _open(
     )
     identity = directory.identify(configured)
     for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):
-        if getattr(identity, name) != getattr(configured, name):
+        is_expected = name == "shards" and config.defaults == RECOMMENDED  # it was created before that was selected
+        if getattr(identity, name) != getattr(configured, name) and not is_expected:
             _log.warning(
                 "config.ignored",
                 setting=f"shards.{setting}",

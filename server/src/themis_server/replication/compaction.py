@@ -15,6 +15,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.peers import Peers
 from themis_server.replication.replica_tasks import ReplicaTasks
 from themis_server.replication.work import DriverLimits
+from themis_server.storage.keys import METADATA_GROUP
 
 
 class Compaction:
@@ -37,10 +38,12 @@ class Compaction:
         """
         due = {}
         limits = self._limits
+        shards = len(self._groups) - (METADATA_GROUP in self._groups)
+        shard_bytes = limits.retain_bytes * max(limits.retain_shards, shards) // max(shards, 1)
         for group in self._groups.values():
             held = group.machine.state.applied_index - group.start.index
             if held > 0 and (idle or held >= limits.compact_entries or group.size.bytes >= limits.compact_bytes):
-                index = group.compactable(limits.retain_bytes)
+                index = group.compactable(limits.retain_bytes if group.id == METADATA_GROUP else shard_bytes)
                 if index > group.start.index and not self._tasks.is_installing(group.id):
                     due[group.id] = index
         return due

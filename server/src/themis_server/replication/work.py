@@ -53,6 +53,8 @@ class DriverLimits:
     compact_bytes: int = 16 << 20
     retain_bytes: int = 64 << 20
     """How much of a group's log is retained for lagging replicas; beyond it they are sent a snapshot."""
+    retain_shards: int = 1
+    """Fewer shards divide the retention of so many among them."""
     sync: bool = True
     lease_reads: bool = False
     """Whether a confirmed leader serves reads under a lease. Relies on bounded clock drift."""

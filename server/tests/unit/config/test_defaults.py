@@ -90,3 +90,10 @@ def test_a_directory_keeps_its_value_until_one_is_configured(tmp_path: Path) -> 
     assert start(tmp_path).origins["defaults"] == str(tmp_path / "node.json")
     assert start(tmp_path, 2, **{"node.processes": "2"}).config.limits.waiting_requests_max == 128
     assert start(tmp_path, defaults="0.6").config.cluster.auto_finalize
+
+
+@pytest.mark.parametrize(
+    ("given", "shards"), [({}, 1), ({"node.processes": "3"}, 3), ({"node.processes": "3", "shards.count": "1"}, 1)]
+)
+def test_a_new_cluster_has_a_shard_for_each_process(tmp_path: Path, given: dict[str, str], shards: int) -> None:
+    assert start(tmp_path, 1, defaults="0.7", **given).config.shards.count == shards

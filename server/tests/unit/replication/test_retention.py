@@ -119,3 +119,16 @@ def test_all_replicas_retain_the_log_for_an_absent_member_up_to_the_limit() -> N
 
     for node in network.alive:
         assert network[node].driver.groups[1].size.bytes < 400 * KIB
+
+
+@pytest.mark.medium
+def test_one_shard_retains_the_log_of_those_that_it_stands_for() -> None:
+    network = Network((1, 2, 3), {1: (1, 2, 3)}, DriverLimits(retain_bytes=32 * KIB, retain_shards=8))
+    written(network, 5)
+    network.kill(next(node for node in (1, 2, 3) if node != network.leader(1).node_id))
+    written(network, 200)
+    for _ in range(2):
+        compacted(network)
+        network.run(2)
+
+    assert 128 * KIB < network.leader(1).driver.groups[1].size.bytes < 400 * KIB

@@ -535,11 +535,14 @@ class LoadItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=
     """Its document."""
 
 
-class LoadRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+class LoadRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to load."""
 
     items: list[LoadItem]
     """The entities."""
+
+    expected_bytes: int | None = None
+    """In the first request of a load: about how large all of it is. The cluster may split its shards first."""
 
 
 class LoadResult(msgspec.Struct, kw_only=True, frozen=True):
@@ -4326,7 +4329,7 @@ class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Grows by one with each rebalance; absent if this one is not stored."""
 
     kind: str | None = None
-    """What started it; `automatic` if nodes joined."""
+    """What started it; `automatic` if the cluster did."""
 
     by: str | None = None
     """What it evens out."""
@@ -4357,6 +4360,9 @@ class Rebalance(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     moves: list[RebalanceMove]
     """The plan."""
+
+    reason: str | None = None
+    """Why an automatic one started."""
 
 
 class ShardVerify(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):

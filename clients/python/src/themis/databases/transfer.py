@@ -20,7 +20,7 @@ from themis.files.batch_writer import BatchWriter
 from themis.files.constraints import Constraints
 from themis.files.errors import FileError
 from themis.files.loading import ImportCounts
-from themis.files.pieces import EncodedBatch, PieceLoader, load_entities
+from themis.files.pieces import EncodedBatch, PieceLoader, announcing, load_entities
 from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow
 from themis.files.report import Progress
 from themis.json_codec import encode_document
@@ -65,8 +65,9 @@ class Transfer:
             nonlocal stored
             progress(stored := counts.total())
 
+        ingest = announcing(partial(load_entities, client, collection.name), total_rows=count or 0)
         loader = PieceLoader(
-            partial(load_entities, client, collection.name) if as_runs else lambda rows: range(len(rows)),
+            ingest if as_runs else lambda rows: range(len(rows)),
             writer,
             lambda row: reject(self._withdraw(row, withdrawn)),
             report,

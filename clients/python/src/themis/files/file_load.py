@@ -20,7 +20,7 @@ from themis.files.definition import Sidecar
 from themis.files.destination import Destination, KeyColumns, prepare_destination
 from themis.files.errors import FileError
 from themis.files.loading import ImportCounts, build_batch, load
-from themis.files.pieces import PieceLoader, encode_batch, load_entities
+from themis.files.pieces import PieceLoader, announcing, encode_batch, load_entities
 from themis.files.reader import RejectedRow, RowReader
 from themis.files.report import Progress
 from themis.files.source import InputFile
@@ -168,7 +168,8 @@ class FileLoad:
             self.key_columns.edge_builder(),
         )
         if as_runs:
-            ingest = partial(load_entities, self.client, collection.name)
+            size_bytes = self.job.source.path.stat().st_size
+            ingest = announcing(partial(load_entities, self.client, collection.name), total_bytes=size_bytes)
             loader = PieceLoader(ingest, writer, reject, report, overlaps=True, checkpoint=checkpoint)
             return loader.load(encode_batch(build_batch(chunk, keys, edges)) for chunk in chunks)
         counts = load(chunks, keys, edges, writer, checkpoint, reject, report)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
@@ -20,7 +21,7 @@ from themis.files.loading import Batch, ImportCounts
 from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow
 from themis.json_codec import encode_document
 
-__all__ = ["EncodedBatch", "PieceLoader", "encode_batch", "load_entities"]
+__all__ = ["EncodedBatch", "PieceLoader", "announcing", "encode_batch", "load_entities"]
 
 PIECE_BYTES: Final = 6 << 20
 """A quarter more, which the last batch may add, still fits into a request."""
@@ -168,18 +169,27 @@ class _Item(msgspec.Struct, gc=False):
     doc: msgspec.Raw
 
 
-class _Request(msgspec.Struct):
+class _Request(msgspec.Struct, omit_defaults=True):
     items: list[_Item]
+    expected_bytes: int = 0
 
 
-def load_entities(client: ThemisClient, collection: str, rows: Sequence[Row]) -> Sequence[int]:
+def announcing(
+    ingest: Callable[[Sequence[Row], int], Sequence[int]], *, total_bytes: int = 0, total_rows: int = 0
+) -> Ingest:
+    """Return an `Ingest` whose first call tells the size of the whole load, for which the cluster may split shards."""
+    calls = itertools.count()
+    return lambda rows: ingest(rows, 0 if next(calls) else total_bytes or total_rows * _size_bytes(rows) // len(rows))
+
+
+def load_entities(client: ThemisClient, collection: str, rows: Sequence[Row], expected_bytes: int = 0) -> Sequence[int]:
     """The `Ingest` of a client, for the staging collection of a schema change.
 
     After a failure all rows are left to writes, which retry, name the row at fault, and stop a late ingestion.
     """
     core, run = client._core, client._run  # pyright: ignore[reportPrivateUsage]
     path = {"namespace": client.namespace, "collection": collection}
-    body = _Request([_Item(key, msgspec.Raw(document)) for key, document in rows])
+    body = _Request([_Item(key, msgspec.Raw(document)) for key, document in rows], expected_bytes)
     try:
         return run(call_operation(core, "loadEntities", LoadResult, _LOAD_TIMEOUT_S, path=path, body=body)).remaining
     except (*TRANSIENT_ERRORS, BadRequest, EncodingError):

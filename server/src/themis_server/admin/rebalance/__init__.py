@@ -3,6 +3,7 @@
 operations  the operators' requests
 status      the progress of a rebalance
 resumer     the job that carries it out
-monitor     starts automatic ones, and reports the metrics
+automatic   starts those that the policy calls for
+monitor     reports the metrics
 records     reads and changes the stored rebalance together with the topology
 """

@@ -2,27 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server._generated.placement import TokenTable
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.clock import Clock
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.metadata import shard_changes, transitions
-from themis_server.metadata.rebalance import dedication, scheduler
+from themis_server.metadata.rebalance import dedication, policy, scheduler
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.dedication import require_shared
-from themis_server.metadata.rebalance.job import Job, Kind, Measure, Step
+from themis_server.metadata.rebalance.job import Job, Kind, Measure
 from themis_server.metadata.rebalance.planner import Transfer
-from themis_server.metadata.rebalance.tenants import Layout, Measurement
+from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
 from themis_server.metadata.shard_changes import refused, require_shard
 from themis_server.metadata.topology import Shard, Topology, shard_id
-from themis_server.storage.hash_ranges import HashRanges
 
 
 class Options(NamedTuple):
@@ -99,16 +97,19 @@ class RebalanceOperations:
         usage = sizes if by == "size" else await self._usage.loads(measured)
         return await self._start(lambda topology, _: (topology, _balancing(topology, by, usage, sizes)), options)
 
-    async def grow(self) -> Job:
+    async def add_shard_per_node(self) -> Job:
         """Add shards until there is one for each data node, and fill them by halving the largest."""
         await self._measurable()
         sizes = await self._usage.sizes()
+        return await self.start_decided(lambda known, _: policy.shard_per_node(known, sizes, self._running(known)))
 
-        def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            missing = max(data_nodes(topology) - len(topology.shards_in_service), 0)
-            topology = shard_changes.add_many(topology, missing, self._running(topology))
-            owned = _shared(topology)
-            return topology, _job("automatic", Layout(owned, sizes).split_heaviest(), owned, sizes)
+    async def start_decided(self, decide: Callable[[Topology, Job | None], policy.Decision | None]) -> Job:
+        """Start what the policy decides, given the latest topology and the last rebalance."""
+
+        def plan(topology: Topology, last: Job | None) -> tuple[Topology, Job]:
+            if (decision := decide(topology, last)) is None:
+                raise jobs.conflict("the cluster has changed since the automatic rebalance was planned")
+            return decision.topology, decision.job
 
         return await self._start(plan, Options())
 
@@ -118,11 +119,13 @@ class RebalanceOperations:
         sizes = await self._usage.sizes()
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            owned, source = _shared(topology), require_shared(topology, name)
+            owned, source = shared_ranges(topology), require_shared(topology, name)
             transfers = Layout(owned, sizes).split(source, shard_changes.next_group(topology))
             if not transfers:
                 raise refused(f"{name} has no hash ranges to split; a rebalance gives it some")
-            return shard_changes.add_many(topology, 1, self._running(topology)), _job("split", transfers, owned, sizes)
+            return shard_changes.add_many(topology, 1, self._running(topology)), plan_job(
+                "split", transfers, owned, sizes
+            )
 
         return await self._start(plan, options)
 
@@ -144,7 +147,7 @@ class RebalanceOperations:
         sizes = await self._usage.sizes()
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            owned, source = _shared(topology), require_shared(topology, name)
+            owned, source = shared_ranges(topology), require_shared(topology, name)
             if not owned[source]:
                 raise jobs.conflict(f"a rebalance has just emptied {name}; try again")
             if len(owned) == 1:
@@ -154,7 +157,7 @@ class RebalanceOperations:
                 transfers = Layout(owned, sizes).evacuate(source)
             else:
                 transfers = [Transfer(source, require_shared(topology, into), owned[source])]
-            return topology, replace(_job(kind, transfers, owned, sizes), removes=source)
+            return topology, replace(plan_job(kind, transfers, owned, sizes), removes=source)
 
         return await self._start(plan, options)
 
@@ -177,9 +180,9 @@ class RebalanceOperations:
         sizes = await self._usage.sizes(slot)
 
         def plan(topology: Topology, _: Job | None) -> tuple[Topology, Job]:
-            owned, running = _owned(topology), self._running(topology)
+            owned, running = owned_ranges(topology), self._running(topology)
             topology, transfers = dedication.move_tenant(topology, owned, slot, shard, running, dedicated=dedicated)
-            return topology, _job("move", transfers, owned, sizes)
+            return topology, plan_job("move", transfers, owned, sizes)
 
         return await self._start(plan, options)
 
@@ -223,11 +226,11 @@ class RebalanceOperations:
         slots = await self._usage.slots()
 
         def started(topology: Topology, last: Job | None) -> tuple[Topology, Job | None]:
-            released = dedication.release_vacant(topology, _owned(topology), slots)
+            released = dedication.release_vacant(topology, owned_ranges(topology), slots)
             changed, job = plan(replace(released, epoch=topology.epoch), last)  # both changes share one epoch
             changed = replace(changed, epoch=max(changed.epoch, released.epoch))
             job = replace(job, gradual=options.gradual, bytes_per_s=options.bytes_per_s)
-            stored = jobs.start(last, job, self._clock.unix_ms(), data_nodes(topology))
+            stored = jobs.start(last, job, self._clock.unix_ms(), policy.data_nodes(topology))
             planned.append(job if options.dry_run else stored)
             return (topology, last) if options.dry_run else (changed, stored)
 
@@ -241,28 +244,6 @@ class RebalanceOperations:
         return {node.node_id for node in topology.nodes if self._health.health(node.node_id).health != "down"}
 
 
-def data_nodes(topology: Topology) -> int:
-    """Return how many nodes can hold voters."""
-    return sum(map(transitions.may_hold_voters, topology.nodes))
-
-
-def _owned(topology: Topology) -> dict[int, HashRanges]:
-    table = TokenTable.from_wire(topology.tokens)
-    return {shard.group: HashRanges(table.ranges(shard.shard_id)) for shard in topology.shards_in_service}
-
-
-def _shared(topology: Topology) -> dict[int, HashRanges]:
-    owned = _owned(topology)
-    return {shard.group: owned[shard.group] for shard in topology.shards_in_service if shard.dedicated is None}
-
-
 def _balancing(topology: Topology, by: Measure, usage: Measurement, sizes: Measurement) -> Job:
-    owned = _shared(topology)
-    return replace(_job("rebalance", Layout(owned, usage).balance(), owned, sizes), by=by)
-
-
-def _job(kind: Kind, transfers: Sequence[Transfer], owned: Mapping[int, HashRanges], sizes: Measurement) -> Job:
-    layout = Layout(owned, sizes)
-    return Job(
-        kind, tuple([Step(one.source, one.target, one.ranges.pairs, layout.amount_of(one)) for one in transfers])
-    )
+    owned = shared_ranges(topology)
+    return replace(plan_job("rebalance", Layout(owned, usage).balance(), owned, sizes), by=by)

@@ -51,6 +51,7 @@ class RebalanceResumer(Resumer):
         """Yield the stored rebalance while it is active."""
         if (one := self._records.latest) is not None and one.is_active:
             description = f"number {one.id}" + ("" if one.kind == "rebalance" else f" ({one.kind})")
+            description += one.reason and f": {one.reason}"
             yield Job(_id(one), self.kind, description, unit="bytes", state=one.state, started_ms=one.started_ms)
 
     async def resume(self, execution: Execution) -> None:

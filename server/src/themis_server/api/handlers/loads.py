@@ -38,13 +38,16 @@ class LoadHandlers:
         """Ingest what can be, and list the rest."""
         call.query()
         name, body = QualifiedName(*call.path_values()), await call.body()
-        count = len(decode_body(_request, body, strict=self._strict_json, by_item=True).items)
+        request = decode_body(_request, body, strict=self._strict_json, by_item=True)
+        count, expected_bytes = len(request.items), request.expected_bytes
         handle = await self._gateway.resolve(name, Action.ALTER, principal=call.principal)
         # Runs have no change events, which the feeds and backups of any other collection need.
         if not self._is_loading(handle.collection.id):
             await self._gateway.catalog_sync.confirm_all()
         if not self._is_loading(handle.collection.id):
             raise conflict(f"{name.collection} is not the staging collection of a loading schema change; use batchPut")
+        if expected_bytes is not msgspec.UNSET:
+            await self._pieces.expect(name.namespace, expected_bytes)
         ingested = await self._pieces.ingest(handle, partial(read_request, body), len(body))
         remaining = [] if len(ingested) == count else sorted(set(range(count)).difference(ingested))
         return Response(200, msgspec.json.encode(LoadResult(remaining=remaining)))

@@ -212,6 +212,7 @@ def _rebalance(progress: Progress, tenants: Mapping[int, list[str]], *, is_plan:
         status=_in_words(job, is_plan=is_plan),
         rebalance_id=job.id or None,
         kind=job.kind,
+        reason=job.reason or None,
         by=job.by,
         mode="gradual" if job.gradual else "fast",
         max_bytes_per_s=job.bytes_per_s,

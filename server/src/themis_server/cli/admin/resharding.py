@@ -238,7 +238,8 @@ def _describe(rebalance: Mapping[str, Any]) -> str:
         rate = rebalance["max_bytes_per_s"]
         limit = f", at most {_size(rate)}/s" if rate else ""
         title = f"{rebalance['kind'].capitalize()} {rebalance['rebalance_id']} ({rebalance['mode']}{limit}): {title}"
-    lines = [title, *map(_describe_move, rebalance["moves"])]
+    why = [f"Why: {rebalance['reason']}"] if "reason" in rebalance else []
+    lines = [title, *why, *map(_describe_move, rebalance["moves"])]
     if (len(rebalance["moves"]) > 1 or "eta_s" in rebalance) and rebalance["state"] in _ACTIVE:
         lines.append(f"Total: {_progress(rebalance)}")
     if rebalance["state"] == "failed":

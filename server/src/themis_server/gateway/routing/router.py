@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections import defaultdict
+from collections import Counter, defaultdict, deque
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
@@ -17,6 +17,7 @@ from themis_server.storage.placement import PlacementKey, PlacementText, placeme
 
 _SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]
 _SLOT_BYTES: Final = slot_key(0)[:-2]
+_RECENT_KEYS: Final = 1024
 _MOVES_S: Final = 3.0
 """How long a write waits for a new token table while its key is moving between shards."""
 
@@ -28,6 +29,13 @@ class Router:
         self._topology = topology
         self.routed: defaultdict[str, int] = defaultdict(int)
         """How many keys `shard_of` has routed, by shard id or slot key: the load that a rebalance can move."""
+        self._recent: deque[PlacementKey | PlacementText] = deque(maxlen=_RECENT_KEYS)
+
+    def hot_keys(self, count: int) -> dict[str, float]:
+        """Return the most frequent hashed keys among the last ones routed, with their shares of those."""
+        texts = [key if isinstance(key, str) else uuid_from_bytes(key) for key in self._recent]
+        hashed = [key for key in texts if not key.startswith(_SLOT_PREFIX)]
+        return {key: times / len(hashed) for key, times in Counter(hashed).most_common(count)}
 
     def has(self, feature: Feature) -> bool:
         """Whether every node's release has a feature."""
@@ -67,6 +75,7 @@ class Router:
         if not keys or _SLOT_BYTES in (packed := b"".join(keys)):  # the load of a slot is counted for the slot
             return list(map(self.owner, keys))
         owners = self._topology.table.shards_for_hashes(placement_hashes(packed))
+        self._recent.extend(keys)
         for shard_id in owners:
             self.routed[shard_id] += 1
         return owners
@@ -78,6 +87,7 @@ class Router:
         owned: dict[str, list[int]] = defaultdict(list)
         for at, shard_id in enumerate(self._topology.table.shards_for_hashes(placement_hashes(b"".join(keys)))):
             owned[shard_id].append(at)
+        self._recent.extend(keys)
         for shard_id, indexes in owned.items():
             self.routed[shard_id] += len(indexes)
         return owned
@@ -86,4 +96,5 @@ class Router:
         """Like `owner`, for a key as text."""
         shard_id = self._topology.table.shard_for_uuid(key)
         self.routed[key if key.startswith(_SLOT_PREFIX) else shard_id] += entities
+        self._recent.append(key)
         return shard_id

@@ -71,6 +71,7 @@ class ClusterState:
         self.domains = FailureDomains.of(topology)
         self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
         self.voters = {shard.group: shard.voters for shard in topology.shards}
+        self._weights = dict(topology.shard_weights)
 
     def _leaders(self) -> dict[int, NodeReport]:
         leaders: dict[int, NodeReport] = {}
@@ -141,6 +142,10 @@ class ClusterState:
             *(ReplicaPlacement(names.get(member, f"#{member}"), "voter") for member in voters),
             *(ReplicaPlacement(names.get(member, f"#{member}"), "learner") for member in learners),
         )
+
+    def weight(self, shard: Shard) -> int:
+        """Return how much a shard counts for its leader."""
+        return 0 if shard.retired else self._weights.get(shard.group, 1)
 
     def pending_transfer(self, group: int) -> str | None:
         """Return the target of a recently requested leadership transfer of a group, or None."""

@@ -63,6 +63,8 @@ class Job(msgspec.Struct, frozen=True):
     """If it has no steps: the last finished ones before it, so that they can still be rolled back."""
     samples: tuple[tuple[int, int], ...] = ()
     """For the ETA: recent (Unix milliseconds, work done) since it was last resumed or throttled."""
+    reason: str = ""
+    """Why an automatic one started."""
 
     @property
     def is_active(self) -> bool:

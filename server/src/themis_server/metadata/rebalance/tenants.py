@@ -9,8 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final, NamedTuple
 
+from themis_server._generated.placement import TokenTable
 from themis_server.metadata.rebalance import planner
+from themis_server.metadata.rebalance.job import Job, Kind, Step
 from themis_server.metadata.rebalance.planner import GOAL, TOLERANCE, Transfer, Usage
+from themis_server.metadata.topology import Topology
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import placement_hash, slot_key
 
@@ -25,6 +28,26 @@ class Measurement(NamedTuple):
 
     hashed: Mapping[int, Usage]
     slots: Mapping[int, Usage]
+
+
+def owned_ranges(topology: Topology) -> dict[int, HashRanges]:
+    """Return the hashes of each shard in service, by Raft group."""
+    table = TokenTable.from_wire(topology.tokens)
+    return {shard.group: HashRanges(table.ranges(shard.shard_id)) for shard in topology.shards_in_service}
+
+
+def shared_ranges(topology: Topology) -> dict[int, HashRanges]:
+    """Like `owned_ranges`, without the dedicated shards."""
+    owned = owned_ranges(topology)
+    return {shard.group: owned[shard.group] for shard in topology.shards_in_service if shard.dedicated is None}
+
+
+def plan_job(kind: Kind, transfers: Sequence[Transfer], owned: Mapping[int, HashRanges], sizes: Measurement) -> Job:
+    """Return the rebalance that makes some moves."""
+    layout = Layout(owned, sizes)
+    return Job(
+        kind, tuple([Step(one.source, one.target, one.ranges.pairs, layout.amount_of(one)) for one in transfers])
+    )
 
 
 def slot_ranges(slots: Iterable[int]) -> HashRanges:
@@ -49,6 +72,18 @@ class Layout:
         heaviest_first = sorted(self._weights, key=lambda slot: (-self._weights[slot], slot))
         self._slots = {group: slots_within(ranges, heaviest_first) for group, ranges in owned.items()}
         self._hashed = {group: ranges - slot_ranges(self._slots[group]) for group, ranges in owned.items()}
+
+    def amount_in(self, group: int) -> int:
+        """Return what a shard has."""
+        return self._measured.hashed.get(group, Usage()).amount + sum(self._tenant_amounts(group))
+
+    def divisible_in(self, group: int) -> int:
+        """Return what a shard has, but at most twice what a split can take away: the heaviest tenant stays."""
+        amount = self.amount_in(group)
+        return min(amount, 2 * (amount - max(self._tenant_amounts(group), default=0)))
+
+    def _tenant_amounts(self, group: int) -> list[int]:
+        return [self._measured.slots[slot].amount for slot in self._slots[group]]
 
     def amount_of(self, transfer: Transfer) -> int:
         """Return about how much a move takes along."""

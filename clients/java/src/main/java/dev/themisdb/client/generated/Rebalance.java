@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param status the state in words
  * @param rebalanceId grows by one with each rebalance; absent if this one is not stored; null if
  *     absent
- * @param kind what started it; {@code automatic} if nodes joined; null if absent
+ * @param kind what started it; {@code automatic} if the cluster did; null if absent
  * @param by what it evens out; null if absent
  * @param mode whether it yields to client requests; null if absent
  * @param maxBytesPerS the limit on its transfer rate; 0 for none; null if absent
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param totalBytes the sum of the planned sizes of its moves
  * @param etaS the estimated seconds until it is done; absent while unknown; null if absent
  * @param moves the plan
+ * @param reason why an automatic one started; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -56,7 +57,8 @@ public record Rebalance(
     @JsonProperty(value = "copied_bytes", required = true) long copiedBytes,
     @JsonProperty(value = "total_bytes", required = true) long totalBytes,
     @JsonProperty("eta_s") @Nullable Long etaS,
-    @JsonProperty(value = "moves", required = true) List<RebalanceMove> moves) {
+    @JsonProperty(value = "moves", required = true) List<RebalanceMove> moves,
+    @Nullable String reason) {
   /**
    * Validates required fields and copies lists.
    *
@@ -65,7 +67,34 @@ public record Rebalance(
    * @param status the state in words
    * @param rebalanceId grows by one with each rebalance; absent if this one is not stored; null if
    *     absent
-   * @param kind what started it; {@code automatic} if nodes joined; null if absent
+   * @param kind what started it; {@code automatic} if the cluster did; null if absent
+   * @param by what it evens out; null if absent
+   * @param mode whether it yields to client requests; null if absent
+   * @param maxBytesPerS the limit on its transfer rate; 0 for none; null if absent
+   * @param startedAt when it started; null if absent
+   * @param endedAt when it ended; null if absent
+   * @param error why it failed; null if absent
+   * @param copiedBytes how much of {@code total_bytes} is copied
+   * @param totalBytes the sum of the planned sizes of its moves
+   * @param etaS the estimated seconds until it is done; absent while unknown; null if absent
+   * @param moves the plan
+   * @param reason why an automatic one started; null if absent
+   */
+  public Rebalance {
+    Objects.requireNonNull(state, "state");
+    Objects.requireNonNull(status, "status");
+    moves = List.copyOf(moves);
+  }
+
+  /**
+   * Creates an instance without the fields added in later releases.
+   *
+   * @param state {@code planned} is the result of a dry run. {@code done}, {@code failed} and
+   *     {@code canceled} have ended
+   * @param status the state in words
+   * @param rebalanceId grows by one with each rebalance; absent if this one is not stored; null if
+   *     absent
+   * @param kind what started it; {@code automatic} if the cluster did; null if absent
    * @param by what it evens out; null if absent
    * @param mode whether it yields to client requests; null if absent
    * @param maxBytesPerS the limit on its transfer rate; 0 for none; null if absent
@@ -77,9 +106,36 @@ public record Rebalance(
    * @param etaS the estimated seconds until it is done; absent while unknown; null if absent
    * @param moves the plan
    */
-  public Rebalance {
-    Objects.requireNonNull(state, "state");
-    Objects.requireNonNull(status, "status");
-    moves = List.copyOf(moves);
+  public Rebalance(
+      String state,
+      String status,
+      @Nullable Long rebalanceId,
+      @Nullable String kind,
+      @Nullable String by,
+      @Nullable String mode,
+      @Nullable Long maxBytesPerS,
+      @Nullable Instant startedAt,
+      @Nullable Instant endedAt,
+      @Nullable String error,
+      long copiedBytes,
+      long totalBytes,
+      @Nullable Long etaS,
+      List<RebalanceMove> moves) {
+    this(
+        state,
+        status,
+        rebalanceId,
+        kind,
+        by,
+        mode,
+        maxBytesPerS,
+        startedAt,
+        endedAt,
+        error,
+        copiedBytes,
+        totalBytes,
+        etaS,
+        moves,
+        null);
   }
 }

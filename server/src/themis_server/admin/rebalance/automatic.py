@@ -1,0 +1,135 @@
+"""Starts the rebalances that `metadata.rebalance.policy` calls for."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from typing import Final
+
+from themis_server.admin.rebalance.operations import RebalanceOperations
+from themis_server.admin.rebalance.records import RebalanceRecords
+from themis_server.clock import Clock
+from themis_server.errors import ThemisServerError
+from themis_server.gateway import features
+from themis_server.gateway.features import Feature
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.maintenance.node_usage import SAMPLES, NodeUsage
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.rebalance import policy
+from themis_server.metadata.rebalance.job import Job
+from themis_server.metadata.rebalance.policy import Ages, Decision, Observation, Settings, Timers
+from themis_server.metadata.topology import Topology
+from themis_server.observability.log import get_logger
+
+_LOAD_WAITS_S: Final = 15.0
+"""How long a bulk load waits for a split: less than the time limit of its request."""
+_POLL_S: Final = 0.1
+_log: Final = get_logger(__name__).limited(burst=3, interval_s=600.0)
+
+
+class AutomaticRebalancer:
+    """Runs on every node, and acts while `is_elected`. Event loop only."""
+
+    def __init__(
+        self,
+        settings: Settings,
+        operations: RebalanceOperations,
+        records: RebalanceRecords,
+        usage: NodeUsage,
+        health: ClusterHealth,
+        catalog: Catalog,
+        clock: Clock,
+        is_elected: Callable[[], bool],
+    ) -> None:
+        self._settings = settings
+        self._operations = operations
+        self._records = records
+        self._usage = usage
+        self._health = health
+        self._catalog = catalog
+        self._clock = clock
+        self._is_elected = is_elected
+        self._timers = Timers()
+        self._observed_s = -math.inf
+
+    async def run_once(self) -> None:
+        """Start a rebalance if one is due."""
+        topology, last, ages = self._health.topology, self._records.latest, self._ages()
+        if not self._is_elected() or (last is not None and last.is_active):
+            self._timers.note_overload(None, self._clock.monotonic_s())
+            return
+        try:
+            if self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
+                if self._are_shards_ready() and await self._records.read() == last:
+                    await self._operations.add_shard_per_node()
+            elif self._clock.monotonic_s() >= self._observed_s + self._settings.split_after_s / SAMPLES:
+                await self._follow_usage()
+        except ThemisServerError as error:
+            _log.warning("rebalance.step.failed", why=str(error))
+
+    async def before_bulk_load(self, size_bytes: int) -> None:
+        """Split for data that is about to come, and wait a while for that. The load goes on whatever happens here."""
+        if size_bytes < self._settings.split_bytes / 2 or not self._may_split():
+            return
+        try:
+            started = await self._start(await self._observe(), size_bytes)
+        except ThemisServerError as error:
+            _log.warning("rebalance.step.failed", why=str(error))
+            return
+        with suppress(TimeoutError):
+            async with asyncio.timeout(_LOAD_WAITS_S):
+                while started and ((job := self._records.latest) is None or job.id < started.id or job.is_active):
+                    await asyncio.sleep(_POLL_S)
+
+    async def _follow_usage(self) -> None:
+        if not self._may_split():
+            return
+        self._observed_s = self._clock.monotonic_s()
+        seen = await self._observe()
+        overload = policy.find_overload(self._settings, self._health.topology, seen)
+        self._timers.note_overload(overload, self._clock.monotonic_s())
+        if await self._start(seen) is None and overload is not None:
+            topology = self._health.topology
+            if policy.weigh_shards(topology, overload) is not topology:
+                await self._records.change(lambda latest, job: (policy.weigh_shards(latest, overload), job))
+
+    async def _start(self, seen: Observation, incoming_bytes: int = 0) -> Job | None:
+        decide = partial(self._decide, self._health.topology.tokens_since, seen, incoming_bytes)
+        if decide(self._health.topology, self._records.latest) is None:
+            return None
+        return await self._operations.start_decided(decide)
+
+    def _decide(
+        self, table_epoch: int, seen: Observation, incoming_bytes: int, topology: Topology, last: Job | None
+    ) -> Decision | None:
+        if topology.tokens_since != table_epoch:
+            return None
+        ages = self._timers.ages(topology, last, self._clock.monotonic_s(), self._clock.unix_ms())
+        decision = policy.decide(self._settings, topology, last, seen, ages, incoming_bytes)
+        if decision is not None and decision.obstacle:
+            _log.warning("rebalance.postponed", needed=decision.job.reason, why=decision.obstacle)
+            return None
+        return decision
+
+    def _may_split(self) -> bool:
+        """A move would slow down a conversion, whose namespace is read-only meanwhile."""
+        return (
+            self._settings.auto_split
+            and features.is_enabled(Feature.AUTO_SPLIT, self._health.topology)
+            and not self._catalog.converting
+            and self._are_shards_ready()
+        )
+
+    def _are_shards_ready(self) -> bool:
+        return all(map(self._health.is_ready, self._health.topology.shards_in_service))
+
+    async def _observe(self) -> Observation:
+        nodes = self._health.topology.nodes
+        return await self._usage.observe([one for one in nodes if self._health.health(one.node_id).health != "down"])
+
+    def _ages(self) -> Ages:
+        clock = self._clock
+        return self._timers.ages(self._health.topology, self._records.latest, clock.monotonic_s(), clock.unix_ms())
