@@ -59,8 +59,8 @@ class Plan(msgspec.Struct, frozen=True):
     streams: list[Stream]
     warm_up_s: float = 0.0
     """Requests during the warm-up are not counted."""
-    connections_max: int = 128
-    """Per server; further requests are queued."""
+    connections_max: int = 100
+    """Per server; further requests are queued. An overloaded node may refuse more."""
     ca: str = ""
     """The file with the CA of the servers; empty for plain HTTP."""
 
