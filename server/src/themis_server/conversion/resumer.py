@@ -45,7 +45,7 @@ class ConversionResumer(Resumer):
         """Yield the conversions that the catalog has as active."""
         for name in sorted(self._catalog.converting):
             if (one := self._catalog.namespace(name).record.conversion) is not None:
-                about = f"convert to {'hashed' if one.slot is None else 'colocated'}"
+                about = f"to {'hashed' if one.slot is None else 'colocated'}"
                 identity = conversion_job_id(name, one)
                 yield Job(identity, self.kind, about, name, unit="documents", started_ms=one.started_ms)
 

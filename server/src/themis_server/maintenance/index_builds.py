@@ -230,7 +230,7 @@ class IndexBuildResumer(Resumer):
         return Job(
             job_id(self.kind, collection.id, index.number),
             self.kind,
-            f"build the index {index.name}",
+            index.name,
             collection.namespace,
             collection.name,
             collection.id,

@@ -40,7 +40,7 @@ class ValidationResumer(Resumer):
         """Yield the validations of the shards that are led here."""
         for number in self._schemas.unfinished() | self._references.unfinished():
             if (one := self._catalog.by_id.get(number)) is not None:
-                about = "validate the existing documents"
+                about = "existing documents"
                 yield Job(self._id(one), self.kind, about, one.namespace, one.name, one.id, unit="documents")
 
     async def resume(self, execution: Execution) -> None:

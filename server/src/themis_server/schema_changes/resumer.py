@@ -34,7 +34,7 @@ class SchemaChangeResumer(Resumer):
     def discover(self) -> Iterator[Job]:
         """Yield the changes that the catalog has as unfinished."""
         for namespace, change_id, record, _ in self._catalog.schema_changes.active.values():
-            about = record.label or f"change {counted(len(record.collections) + len(record.dropped), 'collections')}"
+            about = record.label or counted(len(record.collections) + len(record.dropped), "collections")
             yield Job(change_id, self.kind, about, namespace, unit="documents", started_ms=record.started_ms)
 
     async def resume(self, execution: Execution) -> None:
