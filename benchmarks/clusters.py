@@ -23,6 +23,7 @@ _COMPACTED_QUIET_S = 12
 """Longer than the pause between two steps of space reclamation."""
 _COMPACTED_POLL_S = 0.2
 _POLL_S = 0.05
+_SPLIT_TIMEOUT_S = 180.0
 _BALANCED_S = 2.0
 _BALANCED_TIMEOUT_S = 60.0
 
@@ -172,7 +173,7 @@ def running(
     Args:
         directory: A new directory for its data.
         count: Nodes.
-        shards: Shards; 0 leaves their number to the nodes.
+        shards: A fixed number of shards; 0 leaves it to the nodes.
         replicas: Replicas per shard, limited by the number of nodes.
         encrypted: Whether its nodes are encrypted even without `--encrypted`.
         has_client_tls: Whether the client ports speak HTTPS.
@@ -183,6 +184,9 @@ def running(
     Raises:
         ServerError: The cluster failed to form.
     """
+    may_split = bool(defaults) and not program  # another build may not know the setting
+    if shards and may_split:
+        settings["cluster__auto_split"] = "false"
     plan = forming.Plan(
         defaults=defaults,
         directory=directory,
@@ -201,6 +205,8 @@ def running(
         raise servers.ServerError(str(error)) from error
     cluster = Cluster(state)
     try:
+        if may_split and not shards:
+            _wait_for_first_split(cluster, round(count / state.replicas))
         cluster.wait_balanced()
         yield cluster
     except ClusterError as error:
@@ -208,6 +214,18 @@ def running(
     finally:
         for member in state.programs:
             kill(member)
+
+
+def _wait_for_first_split(cluster: Cluster, shards: int) -> None:
+    """Wait until a cluster with far more nodes than replicas has given each some data."""
+
+    def is_done() -> bool:
+        status = nodes.ask_json(cluster.nodes[0], "/api/admin/rebalance") or {}
+        return status.get("state") == "done" and len(cluster.leaders().table.shard_ids()) >= shards
+
+    if shards > 1:
+        nodes.wait_for(is_done, f"the cluster did not have {shards} shards", _SPLIT_TIMEOUT_S)
+        forming.wait_whole(cluster.state)
 
 
 def kill(node: NodeState | EtcdState) -> None:

@@ -25,6 +25,7 @@ from benchmarks.figures import number
 from benchmarks.load import documents, mixed, wrk
 from benchmarks.load.sdk_calls import SdkLoad, Throughput
 from benchmarks.paired import ratio_row
+from themis_server.config import Cluster
 from tools import credentials, previous, tree
 
 _KEYS: Final = 5000
@@ -129,7 +130,9 @@ def main(arguments: Sequence[str]) -> int:
     wrk.require()
     release, effort = previous.prepare(), secured_cluster.FULL if options.long else secured_cluster.QUICK
     effort = replace(effort, rounds=options.rounds or effort.rounds)
-    settings = {name.replace(".", "__"): value for name, _, value in (one.partition("=") for one in options.set)}
+    # The threshold for a split is a share of a whole core.
+    settings = {"cluster__split_cpu": str(Cluster().split_cpu * options.cores)} if 0 < options.cores < 1 else {}
+    settings |= {name.replace(".", "__"): value for name, _, value in (one.partition("=") for one in options.set)}
     builds = {"now": settings, release.version: {"program": str(release.program), "defaults": ""}}
     with tempfile.TemporaryDirectory(prefix="replicated-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
         both = {name: Contender(stack, Path(folder, name), **build) for name, build in builds.items()}
@@ -147,10 +150,10 @@ def main(arguments: Sequence[str]) -> int:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m benchmarks.replicated", description="Measure three secured nodes.")
     parser.add_argument("only", metavar="REGEX", nargs="?", default="", help="only the matching loads")
-    parser.add_argument("--long", action="store_true", help="five rounds of 8 s instead of three of 2 s")
+    parser.add_argument("--long", action="store_true", help="five rounds of 8 s instead of three of 4 s")
     parser.add_argument("--rounds", type=int, metavar="N", help="another number of rounds")
     parser.add_argument("--callers", type=int, default=63, metavar="N", help="of the larger loads; default: 63")
-    parser.add_argument("--cores", type=float, metavar="X", help="limit each node to X cores; needs root")
+    parser.add_argument("--cores", type=float, default=0, metavar="X", help="limit each node to X cores; needs root")
     parser.add_argument(
         "--sustain", type=float, default=0, metavar="S", help="first send the last load for S seconds, to split shards"
     )

@@ -16,8 +16,8 @@ POOL: Final = 20_000
 """Generated keys per shard. The default would take ten minutes to fill, and the shards would split meanwhile."""
 SMALL_POOL: Final = 200
 """For short runs, and for the previous release with its eight shards."""
-QUICK: Final = rounds.Effort(rounds=3, round_s=2, warm_up_s=2)
-FULL: Final = rounds.Effort(rounds=5, round_s=8, warm_up_s=2)
+QUICK: Final = rounds.Effort(rounds=3, round_s=4, warm_up_s=4)
+FULL: Final = rounds.Effort(rounds=5, round_s=8, warm_up_s=8)
 """Long rounds, because wrk begins each with a TLS handshake on every connection."""
 _FILL_CONNECTIONS: Final = 24
 _FILL_ROUND_S: Final = 4

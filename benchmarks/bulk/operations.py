@@ -89,6 +89,8 @@ def measure(
         nodes, program = Path(folder, "nodes"), str(meter.program)
         schedule = {"backup__destination": f"{folder}/scheduled", "backup__interval_s": str(dataset.schedule_s)}
         settings = _SETTINGS | (schedule if dataset.schedule_s else {})
+        if build == Build():  # earlier releases never split, and would refuse the setting
+            settings["cluster__auto_split"] = "false"
         Path(folder, "scheduled").mkdir()
         with clusters.running(nodes, 1, shards=dataset.shards, replicas=1, program=program, **settings) as cluster:
             run = _Run(cluster, meter, dataset, Path(folder, "backups"))
