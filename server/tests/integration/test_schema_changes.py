@@ -13,7 +13,8 @@ from server.tests.process import Fleet, Node, wait_for
 from server.tests.schema_changes import change, commit, contents, ended, fill, load, rows_of, start, table
 from server.tests.uploads import ended as import_ended
 from server.tests.uploads import sent
-from themis import ThemisClient, ThemisError
+from themis import RetryPolicy, ThemisClient, ThemisError
+from themis.files.pieces import load_entities
 from themis_server.cli.admin import main
 
 _numbers = itertools.count()
@@ -187,6 +188,15 @@ def test_a_restore_from_before_the_first_migration_makes_it_pending_again(
     assert (names(db), db.list_indexes("users")) == (["users"], [])
     project.migrate()
     assert [one.name for one in db.list_indexes("users")] == ["age"]
+
+
+@pytest.mark.medium
+def test_a_sorted_run_may_take_longer_than_an_attempt(node: Node, db: ThemisClient) -> None:
+    """Otherwise the piece would be sent again, as writes."""
+    (staging,) = start(db, table("notes")).staging
+    rows = [(str(n), b'{"text":"%01000d"}' % n) for n in range(2000)]
+    with ThemisClient([node.endpoint], db.namespace, retry=RetryPolicy(attempt_timeout_s=0.02)) as impatient:
+        assert load_entities(impatient, staging.name, rows) == []
 
 
 def test_an_older_snapshot_sees_no_part_of_a_load(db: ThemisClient) -> None:

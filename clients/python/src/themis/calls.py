@@ -33,6 +33,8 @@ Value: TypeAlias = str | int | bool | Urn | None
 _PAGE_SIZE: Final = 1000
 # After these, a name may belong to a collection of another model than the cached one.
 _FREEING_NAMES: Final = frozenset({"dropCollection", "dropNamespace", "renameCollection"})
+# These wait for disks and replicas, and giving up costs far more than waiting.
+_LONG_RUNNING: Final = frozenset({"loadEntities"})
 
 
 class _Listing(Protocol[_T]):
@@ -93,6 +95,8 @@ def call_operation(
         began=began,
         namespace=namespace if isinstance(namespace, str) else "",
         long_poll=long_poll,
+        is_long_running=operation_id in _LONG_RUNNING,
+        fails_if_silent=operation_id in _LONG_RUNNING,
     )
     reply = yield from perform(core, call)
     if operation_id in _FREEING_NAMES:
