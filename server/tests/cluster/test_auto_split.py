@@ -1,14 +1,18 @@
-"""With the recommended defaults, three nodes split their shard while clients write."""
+"""With the recommended defaults, a cluster splits its shards while clients write."""
 
 from __future__ import annotations
 
 import json
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
+from threading import Event
 
 import pytest
 
 from server.tests.cluster.harness import Cluster, Written, load, until, urn
-from server.tests.cluster.test_resharding import key_counts, run, status
+from server.tests.cluster.test_resharding import grow, key_counts, run, status
+from themis import Database, DatabaseTransaction, connect
 
 
 def require_all_written(cluster: Cluster, written: Written, others: int = 0) -> None:
@@ -54,3 +58,72 @@ def test_sustained_load_gives_each_node_a_shard(tmp_path: Path) -> None:
         assert (first["by"], len(first["moves"])) == ("load", 2)
         assert "leads 100% of the load" in first["reason"]
         require_all_written(cluster, written)
+
+
+@pytest.mark.slow
+def test_a_founder_with_the_defaults_splits_under_a_controller_without_them(tmp_path: Path) -> None:
+    settings = {"cluster.split_bytes": "1MiB", "cluster.split_after_s": "6"}
+    with Cluster.formed(tmp_path, shards=1, settings=settings) as cluster:
+        controller = cluster.ask(cluster.nodes[0], "GET", "/api/admin/status").json()["coordinator"]
+        other = next(node for node in cluster.nodes if node.id != controller)
+        cluster.stop(other)
+        other.settings["defaults"] = "0.7"
+        cluster.start(other)
+        cluster.whole()
+
+        cluster.put_all(other, {urn(number): {"text": "x" * 2000} for number in range(600)})
+
+        until(lambda: status(cluster).get("state") == "done", "a split", 120)
+
+
+@pytest.mark.full
+@pytest.mark.usefixtures("backup_key")
+def test_every_model_goes_on_while_the_cluster_grows_to_five_nodes(tmp_path: Path) -> None:
+    def add_user(number: int, tx: DatabaseTransaction) -> None:
+        tx.collection("users").put(f"u{number}", {"mail": number, "team": number % 3})
+
+    def work(db: Database) -> int:
+        rounds = 0
+        while not has_ended.is_set():
+            rounds += 1
+            db.transaction(partial(add_user, rounds))
+            db.collection("cpu").append_points([{"time": rounds, "usage": 1}], tags={"host": f"h{rounds % 20}"})
+            found = db.query("FOR u IN users FILTER u.team == @team RETURN u.mail", {"team": rounds % 3})
+            assert sorted(found) == list(range(rounds % 3 or 3, rounds + 1, 3))
+        return rounds
+
+    def has_shards(count: int) -> bool:
+        return status(cluster).get("state") == "done" and len(key_counts(cluster)) == count
+
+    has_ended, settings = Event(), {"cluster.split_bytes": "2MiB", "cluster.split_after_s": "6"}
+    with Cluster.formed(tmp_path / "cluster", shards=1, defaults="0.7", settings=settings) as cluster:
+        endpoint, backups = cluster.nodes[0].endpoint, tmp_path / "backups"
+        clients = [connect(f"{endpoint}/{name}") for name in ("hashed", "acme", "bolt")]
+        for db in clients:
+            db.admin.create_namespace(db.namespace, placement="hashed" if db.namespace == "hashed" else "colocated")
+            db.collection("users").create_index(["mail"], unique=True)
+            db.collection("users").create_index(["team"], scope="global")
+        feed = clients[0].collection("users").changes(since="start", follow=False)
+        assert not list(feed)
+        with ThreadPoolExecutor() as pool:
+            working = [pool.submit(work, db) for db in clients]
+            try:
+                grow(cluster, "node-4", "node-5")
+                until(lambda: has_shards(2), "a second shard for five nodes", 300)
+                run(cluster, f"backup create {backups}")
+                cluster.put_all(cluster.nodes[0], {urn(number): {"text": "x" * 2000} for number in range(2500)})
+                until(lambda: status(cluster)["rebalance_id"] > 1, "a split by size", 120)
+                run(cluster, f"backup create {backups} --incremental")
+                until(lambda: has_shards(5), "a shard for each node", 300)
+            finally:
+                has_ended.set()
+
+        for db, rounds in zip(clients, [one.result() for one in working], strict=True):
+            assert db.collection("users").count() == rounds
+            assert sum([len(series.time) for series in db.collection("cpu").query_points()]) == rounds
+        changes = clients[0].collection("users").changes(since=feed.position, follow=False)
+        assert len({change.key for change in changes}) == working[0].result()
+        run(cluster, f"backup restore {backups} --collection hashed/users --as restored")
+        assert run(cluster, "verify-shards --checksums").count(": ok") == 5
+        for db in clients:
+            db.close()

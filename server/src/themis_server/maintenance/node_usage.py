@@ -146,7 +146,7 @@ class NodeUsage:
             {
                 node.node_id: NodeState(list(report.led), report.cpu, report.free_bytes)
                 for node in nodes
-                if may_hold_voters(node) and (report := reports[node.node_id])
+                if may_hold_voters(node) and (report := reports.get(node.node_id)) is not None
             },
         )
 

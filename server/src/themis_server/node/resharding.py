@@ -68,7 +68,15 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     disk = Disk(free_bytes, components.state.table_files)
     node_usage = NodeUsage(gateway.routing, gateway.router, components.catalog, calls, disk, clock)
     automatic = AutomaticRebalancer(
-        settings, operations, records, node_usage, health, components.catalog, clock, is_elected
+        settings,
+        operations,
+        records,
+        node_usage,
+        health,
+        components.catalog,
+        clock,
+        config.node.id,
+        components.coordinator,
     )
     gateway.before_bulk_load = automatic.before_bulk_load
     gateway.jobs.register(RebalanceResumer(operations, records, progress, components.topology, monitor.report))

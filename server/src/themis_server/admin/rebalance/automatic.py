@@ -31,7 +31,7 @@ _log: Final = get_logger(__name__).limited(burst=3, interval_s=600.0)
 
 
 class AutomaticRebalancer:
-    """Runs on every node, and acts while `is_elected`. Event loop only."""
+    """Runs on every node, and acts on the controller. Event loop only."""
 
     def __init__(
         self,
@@ -42,7 +42,8 @@ class AutomaticRebalancer:
         health: ClusterHealth,
         catalog: Catalog,
         clock: Clock,
-        is_elected: Callable[[], bool],
+        me: str,
+        controller: Callable[[], str | None],
     ) -> None:
         self._settings = settings
         self._operations = operations
@@ -51,18 +52,20 @@ class AutomaticRebalancer:
         self._health = health
         self._catalog = catalog
         self._clock = clock
-        self._is_elected = is_elected
+        self._me = me
+        self._controller = controller
         self._timers = Timers()
         self._observed_s = -math.inf
 
     async def run_once(self) -> None:
         """Start a rebalance if one is due."""
         topology, last, ages = self._health.topology, self._records.latest, self._ages()
-        if not self._is_elected() or (last is not None and last.is_active):
+        is_elected = self._controller() == self._me
+        if not (is_elected or self._must_stand_in()) or (last is not None and last.is_active):
             self._timers.note_overload(None, self._clock.monotonic_s())
             return
         try:
-            if self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
+            if is_elected and self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
                 if self._are_shards_ready() and await self._records.read() == last:
                     await self._operations.add_shard_per_node()
             elif self._clock.monotonic_s() >= self._observed_s + self._settings.split_after_s / SAMPLES:
@@ -113,6 +116,11 @@ class AutomaticRebalancer:
             _log.warning("rebalance.postponed", needed=decision.job.reason, why=decision.obstacle)
             return None
         return decision
+
+    def _must_stand_in(self) -> bool:
+        """Often only the founder has the recommended defaults. Its single shard must split under any controller."""
+        report = self._health.report(self._controller() or "")
+        return report is not None and "cluster.auto_split" in report.lacking
 
     def _may_split(self) -> bool:
         """A move would slow down a conversion, whose namespace is read-only meanwhile."""
