@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from clients.python.tests.databases.key_questions import TABLES, declare_tables, excess_reads
 from clients.python.tests.schema.project import Project
@@ -248,6 +249,15 @@ def test_schema_files_see_only_what_they_declare(project: Project) -> None:
     project.schema("apply", f"{_FILE}    indexes: {{twin: {{fields: [twin]}}}}\n")
     project.schema("apply", _FILE, "--allow-drop")
     assert implicit(db) == ["id"]
+
+
+@pytest.mark.medium
+def test_a_file_that_asks_for_the_index_does_not_match_until_it_is_built(project: Project, monkeypatch) -> None:
+    text, get_index = f"{_FILE}    primary_key_index: true\n", ThemisClient.get_index
+    project.schema("apply", text)
+    project.schema("diff", text, "--check")
+    monkeypatch.setattr(ThemisClient, "get_index", lambda *names: replace(get_index(*names), state="building"))
+    assert "the index _primary_key of orders is being built" in project.schema("diff", text, "--check", status=3)
 
 
 @pytest.mark.slow

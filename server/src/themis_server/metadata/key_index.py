@@ -54,13 +54,19 @@ def new_index(siblings: Sequence[IndexRecord], number: int, fields: tuple[str, .
 
 
 def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
-    """Return indexes with an implicit one if the key needs it, and without that of an earlier key."""
+    """Return indexes with an implicit one if the key needs it, and without that of an earlier key.
+
+    Staged indexes neither count nor change: a build beside their schema change may call this.
+    """
     fields = record.key_fields
-    kept = tuple([index for index in record.indexes if not index.is_implicit or index.fields == fields])
-    if not fields or any([index.is_implicit for index in kept]) or serving(kept, fields):
-        return replace(record, indexes=kept)
-    added = new_index(kept, record.next_number, fields, now_ms)
-    return replace(record, next_number=added.number + 1, indexes=(*kept, added))
+    if (implicit := implicit_index(record)) is not None:
+        if implicit.fields == fields:
+            return record
+        record = replace(record, indexes=tuple([index for index in record.indexes if index is not implicit]))
+    if not fields or serving(record.published().indexes, fields):
+        return record
+    added = new_index(record.indexes, record.next_number, fields, now_ms)
+    return replace(record, next_number=added.number + 1, indexes=(*record.indexes, added))
 
 
 def implicit_index(record: IndexesRecord) -> IndexRecord | None:

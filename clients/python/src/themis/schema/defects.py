@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Final, NamedTuple
 
-from themis import ThemisClient
+from themis import NotFound, ThemisClient
 from themis._generated.models import CollectionSchema, Graph, Index
 from themis.schema import staged_change, steps
-from themis.schema.definitions import NamespaceDefinition
+from themis.schema.definitions import CollectionDefinition, NamespaceDefinition
 from themis.schema.errors import Location
 from themis.schema.steps import Step
 
 __all__ = ["Defect", "Defects", "find_defects", "has_effect"]
 
 _EXAMPLES_MAX: Final = 3
+_KEY_INDEX: Final = "_primary_key"
 
 
 class Defect(NamedTuple):
@@ -38,7 +40,7 @@ def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: Nam
         defects.found.append(Defect(f"unfinished: the job {change.change_id} is {change.state}: {change.label}", ()))
     for name in [name for name in wanted.collections if name in current.collections]:
         declared, target = {index.name for index in wanted.collections[name].indexes}, ("collections", name, "indexes")
-        for index in [index for index in client.list_indexes(name) if index.state != "ready"]:
+        for index in [index for index in _indexes(client, name, wanted.collections[name]) if index.state != "ready"]:
             if index.state != "failed":
                 defects.found.append(Defect(f"unfinished: the index {index.name} of {name} is being built", target))
                 continue
@@ -51,6 +53,15 @@ def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: Nam
     for name in [name for name in wanted.graphs if name in current.graphs and current.graphs[name].integrity]:
         defects.found.extend(_of(client.get_graph(name), f"the integrity of graph {name}", ("graphs", name)))
     return defects
+
+
+def _indexes(client: ThemisClient, name: str, wanted: CollectionDefinition) -> list[Index]:
+    """Return the listed indexes of a collection, and that of its primary key if the file asks for it."""
+    found = client.list_indexes(name)
+    if wanted.schema is not None and wanted.schema.primary_key_index and all(one.name != _KEY_INDEX for one in found):
+        with suppress(NotFound):  # another index serves the key
+            found.append(client.get_index(name, _KEY_INDEX))
+    return found
 
 
 def has_effect(failed: Index) -> bool:
