@@ -147,37 +147,28 @@ class Comparison:
                     self._filter_by_functions(type_, table, bound)
 
     def _filter_by_functions(self, type_: ColumnType, table: str, bound: date) -> None:
-        """Their results have a zone. Where the column has none, the query must warn, and the warning's remedy work."""
-        is_date = not isinstance(bound, datetime)
-        day = bound if is_date else bound.replace(hour=0, minute=0, second=0, microsecond=0)
-        remedy = "LEFT({}, 10)" if is_date else 'RTRIM({}, "Z")' if getattr(bound, "tzinfo", None) is None else "{}"
+        """Their results have a time and a zone, whatever the column has."""
+        day = bound.replace(hour=0, minute=0, second=0, microsecond=0) if isinstance(bound, datetime) else bound
         for moment, aql in (
             (day.replace(day=1), f"DATE_ISO8601({day.year}, {day.month}, 1)"),
             (day, "DATE_TRUNC(@p, 'day')"),
             (day + timedelta(days=1), "DATE_ADD(DATE_TRUNC(@p, 'day'), 1, 'day')"),
         ):
-            parameters = {"p": bound} if "@p" in aql else {}
             for sign in self._random.sample(list(OPERATORS), 3):
-                self._filter(type_, table, [(sign, moment)], [remedy.format(aql)], parameters)
-                if remedy != "{}":
-                    self._filter(type_, table, [(sign, moment)], [aql], parameters, must_warn=True)
+                self._filter(type_, table, [(sign, moment)], [aql], {"p": bound} if "@p" in aql else {})
 
-    def _filter(
-        self, type_: ColumnType, table: str, tests: Tests, operands: list[str], parameters: Row, must_warn: bool = False
-    ) -> None:
+    def _filter(self, type_: ColumnType, table: str, tests: Tests, operands: list[str], parameters: Row) -> None:
         value = f"r.{type_.name}"
         conditions = "".join(f" && {value} {sign} {aql}" for (sign, _), aql in zip(tests, operands, strict=False))
-        text, family = f"FILTER {value} != null{conditions} SORT r.id RETURN r.id", _family(tests)
-        self._ask(
-            type_, table, "zone" if must_warn else family, text, parameters, self._source.select(table, type_, tests)
-        )
+        text = f"FILTER {value} != null{conditions} SORT r.id RETURN r.id"
+        self._ask(type_, table, _family(tests), text, parameters, self._source.select(table, type_, tests))
 
     def _ask(self, type_: ColumnType, table: str, family: str, text: str, parameters: Row, expected: Any) -> None:
         text = f"FOR r IN {table} {text}"
         found = self._db.query(text, parameters)
-        excuse = "with a warning" if family == "zone" and found.warnings else self._excuse(type_, table, family)
+        excuse = self._excuse(type_, table, family)
         self._tally.add("questions", expected, list(found), excuse, f"{text} with {parameters}")
-        if found.warnings and family != "zone" and not type_.named:
+        if found.warnings and not type_.named:
             self._tally.unexplained.append(f"{text} with {parameters} warns: {found.warnings[0]}")
 
     def _find(self, type_: ColumnType, table: str, tests: Tests) -> None:

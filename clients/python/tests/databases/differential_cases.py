@@ -81,7 +81,7 @@ POSTGRES_SETUP = """SET TimeZone = UTC; CREATE EXTENSION citext;
     CREATE DOMAIN code AS char(3);
     CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false)"""
 POSTGRES_TYPES = [
-    ColumnType("padded", "char(8)", ["", "a", "a\t", "a b", "English"], lambda random: text(random).rstrip(" ")),
+    ColumnType("padded", "char(8)", ["", "a", "a  ", "a\t", "a b", "English"], text),
     ColumnType("naive", "timestamp", FINE, fine),
     ColumnType("duration", "interval", DURATIONS, duration),
     ColumnType("instant", "timestamptz", INSTANTS, instant),

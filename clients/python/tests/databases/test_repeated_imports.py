@@ -232,3 +232,5 @@ def test_long_decimals_are_numbers_under_the_keys_that_their_strings_had(copy: C
     copy(save("old.json", "\n".join(f'{{"v": "{text}"}}' for text in texts)), "-c", "old")
     copy(save("new.json", "\n".join(f'{{"v": {{"$numberDecimal": "{text}"}}}}' for text in texts)), "-c", "new")
     assert stored(db, "new") == {key: {"v": Decimal(row["v"])} for key, row in stored(db, "old").items()}
+    copy("new.json", "-c", "old")
+    assert sorted(row["v"] for row in stored(db, "old").values()) == sorted(texts)

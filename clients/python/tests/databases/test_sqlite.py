@@ -246,5 +246,5 @@ def test_a_schema_file_keeps_generators(copy: Copy, db: ThemisClient, capfd: pyt
 @pytest.mark.usefixtures("stepwise")
 def test_an_older_server_gets_the_generators_that_it_has(copy: Copy, db: ThemisClient) -> None:
     left_out = {f"default of {column}" for column in ("t.id", "t.at", "t.text", "t.day", "t.here", "u.id")}
-    assert omitted(copy(save(DEFAULTS))) == left_out
+    assert omitted(copy(save(DEFAULTS))) == left_out | {"type of t.at", "type of t.day"}
     assert (db.get_schema("t").generated, db.next_value("t")) == ({"iso": "now"}, 10)

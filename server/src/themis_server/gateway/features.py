@@ -28,6 +28,7 @@ class Feature(Enum):
     SCHEMA_CHANGES = "staged schema changes", "0.7"
     GENERATORS = "generators other than now and uuid", "0.7"
     PRIMARY_KEY_INDEX = "the option primary_key_index", "0.7"
+    SQL_TYPES = "x-themis-type", "0.7"
     INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
     AUTO_SPLIT = "automatic splitting", "0.7"
 

@@ -42,6 +42,7 @@ from themis_server.schema.generated import (
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
+from themis_server.schema.sql_types import KEYWORD, cast_attributes, check_declarations, declared_types
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
@@ -163,6 +164,8 @@ class Schema:
             [(one, record.generated[one]) for one in record.primary_key if one in record.generated]
         )
         """The generated attributes of the primary key, each with its generator."""
+        self.sql_types = declared_types(record.schema)
+        """By attribute."""
         self._key_fields = _key_fields(record)
         self._typed_key_fields = tuple(
             [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]
@@ -208,8 +211,8 @@ class Schema:
 
     @property
     def has_defaults(self) -> bool:
-        """Whether it adds defaults or generated values to documents."""
-        return self.is_enforced and bool(self.record.generated or self._defaults.relevant)
+        """Whether it adds defaults or generated values to documents, or casts their values."""
+        return self.is_enforced and bool(self.record.generated or self.sql_types or self._defaults.relevant)
 
     # Compiled on first use: a node caches all schemas but writes to few collections.
 
@@ -261,6 +264,7 @@ class Schema:
         """Compile the schema now; raises `InvalidSchema` with a pointer into the record."""
         try:
             _ = self._shape, self._defaults
+            check_declarations(self.record.schema or {})
         except InvalidSchema as error:
             raise InvalidSchema(str(error), f"/schema{error.pointer}") from None
         for name, text in self.record.checks.items():
@@ -310,6 +314,10 @@ class Schema:
                 raise TooLarge
             if self.record.exact_schema:
                 parsed = exact_json.rounded(parsed)
+        if self.sql_types and (casts := cast_attributes(self.sql_types, parsed)):
+            document, parsed = with_values(document, casts), parsed | casts
+            if len(document) > bytes_max:
+                raise TooLarge
         if self.sequences and not self.sequences.keys() <= given.keys():
             return PreparedDocument(document, "", self._without_numbers(given, parsed, uuid))
         violations = self.violations(parsed, uuid)
@@ -364,6 +372,8 @@ class Schema:
             if extended != given:
                 changes = with_additions(changes, given, extended)
                 merged = orjson.loads(patch.merge(stored, changes))
+        if self.sql_types and (casts := cast_attributes(self.sql_types, merged)):
+            changes, merged = with_values(changes, casts), merged | casts
         violations = self.violations(merged, uuid)
         if b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
             return PreparedPatch(changes, violations)
@@ -386,6 +396,8 @@ class Schema:
         found = list(islice(self._shape.violations(parsed), VIOLATIONS_MAX))
         if len(found) == VIOLATIONS_MAX:
             return found
+        if self.sql_types:
+            found += self.type_violations(parsed)
         found += self._check_violations(parsed)
         if self.primary_key:
             found += self._key_violations(parsed, uuid, {violation.pointer for violation in found}, name)
@@ -394,7 +406,15 @@ class Schema:
     def violations_by_kind(self, parsed: Mapping[str, Any], uuid: str) -> tuple[list[Violation], ...]:
         """Return those of the JSON Schema, of the checks and of the primary key, so that none hides another."""
         key = self._key_violations(parsed, uuid, set()) if self.primary_key else []
-        return list(islice(self._shape.violations(parsed), VIOLATIONS_MAX)), self._check_violations(parsed), key
+        shape = [*islice(self._shape.violations(parsed), VIOLATIONS_MAX), *self.type_violations(parsed)]
+        return shape, self._check_violations(parsed), key
+
+    def type_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
+        """Return those of a document that was stored before an attribute got its SQL type."""
+        return [
+            Violation(name, pointer_of([name]), KEYWORD, f"its type stores it as {value!r:.100}; write it again")
+            for name, value in cast_attributes(self.sql_types, parsed).items()
+        ]
 
     def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
         return [
@@ -429,8 +449,9 @@ class Schema:
         return self._key_of(orjson.loads(document)) if self.primary_key else None
 
     def _key_of(self, given: Mapping[str, Any]) -> Key | None:
+        casts = cast_attributes(self.sql_types, given)
         try:
-            return row_key({**self.key_defaults, **given}, self.primary_key) if self.primary_key else None
+            return row_key({**self.key_defaults, **given, **casts}, self.primary_key) if self.primary_key else None
         except InvalidPrimaryKey:
             return None
 

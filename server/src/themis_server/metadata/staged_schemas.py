@@ -55,7 +55,7 @@ def _judge(schema: Schema, row: Row, backfill: Backfill | None, numbers: Mapping
     (document, uuid, name), backfilled = row, None
     if schema.conforms(document, uuid):
         return Verdict([])
-    if backfill is not None:
+    if backfill is not None and not schema.type_violations(orjson.loads(document)):  # indexes expect only additions
         if schema.sequences and (lacking := schema.lacking_numbers(document, uuid, name)):
             document = with_values(document, {one: numbers[schema.sequences[one]] for one in lacking})
         try:

@@ -47,6 +47,8 @@ class Collection(msgspec.Struct, frozen=True):
     """The generated attributes of the schema's primary key. If that is one uuid, `primary_key` is empty."""
     key_defaults: tuple[tuple[str, str | int], ...] = ()
     """Those with a constant default."""
+    sql_types: tuple[tuple[str, str], ...] = ()
+    """The attributes that have one (see `schema.sql_types`)."""
 
 
 class Graph(msgspec.Struct, frozen=True):

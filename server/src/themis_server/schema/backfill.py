@@ -13,6 +13,7 @@ import msgspec
 import orjson
 
 from themis_server.schema.generated import UUID, generate_attributes, sequence_of
+from themis_server.schema.sql_types import cast_attributes, declared_types
 
 
 class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -34,6 +35,7 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
         defaults = {name: one.get("default") for name, one in described.items() if isinstance(one, dict)}
         constants = {name: value for name, value in defaults.items() if value is not None}
         constants |= generate_attributes(kinds, dict.fromkeys(distinct), now_ms)
+        constants |= cast_attributes(declared_types(schema), constants)
         return Backfill(now_ms, msgspec.json.encode(constants).decode(), distinct)
 
     @property

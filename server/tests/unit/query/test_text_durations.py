@@ -13,7 +13,7 @@ from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.documents import statements
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.values.durations import duration_seconds
+from themis_server.schema.durations import duration_seconds
 
 pytestmark = pytest.mark.medium
 

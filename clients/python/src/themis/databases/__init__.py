@@ -6,6 +6,7 @@ A source describes itself as a `SourceDatabase`: definitions, rows, and what it 
   the tables of `relational`, which turns them into definitions. `sql_expressions` translates their expressions.
 - `mongodb` and `mongodump` share `mongo_collection`, `mongo_fields`, `mongo_indexes` and `bson_values`.
 - `timestamps` has their format of times, and `differences` the reasons why a copy may answer otherwise.
+  `earlier_copy` finds the encoding of a copy that the namespace has already.
 - `arangodump` adds definitions and graphs to the reader in `themis.files`.
 
 `command` opens the source and runs the steps: `existing` checks the namespace, `target` stages and publishes the

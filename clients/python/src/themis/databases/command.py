@@ -5,14 +5,15 @@ from __future__ import annotations
 import argparse
 import sys
 import time
-from collections.abc import Callable
-from contextlib import AbstractContextManager, ExitStack, nullcontext
+from collections.abc import Callable, Generator
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from functools import partial
 from pathlib import Path
 from typing import Final, NoReturn
 
 from themis import ThemisClient
 from themis.databases.arangodump import describe_arangodump
+from themis.databases.earlier_copy import EarlierEncoding, find_earlier_encoding
 from themis.databases.mongodb import open_mongodb
 from themis.databases.mongodump import is_mongodump, open_mongodump
 from themis.databases.postgres import open_postgres
@@ -54,7 +55,7 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
     if options.on_duplicate != "fail":
         raise FileError("--on-duplicate does not apply to the copy of a database: --replace replaces collections")
     with create_client(options) as client, ExitStack() as on_failure:
-        with _open(source, options, importer.collection) as database:
+        with _open(source, options, importer) as database:
             target = Target(client, database, _say, replaces=options.replace)
             if options.dry_run:
                 _preview(database)
@@ -69,12 +70,15 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
     importer.has_stored = True
 
 
-def _open(source: str, options: argparse.Namespace, collection: str | None) -> AbstractContextManager[SourceDatabase]:
-    chosen, path = SourceOptions(collection, options.schema, options.datetimes, options.assume_utc), Path(source)
+def _open(source: str, options: argparse.Namespace, importer: FileImporter) -> AbstractContextManager[SourceDatabase]:
+    chosen, path = (
+        SourceOptions(importer.collection, options.schema, options.datetimes, options.assume_utc),
+        Path(source),
+    )
     if is_url(source):
         url = SourceUrl(source)
         if url.scheme.partition("+")[0] in ("postgres", "postgresql"):  # SQLAlchemy appends the driver
-            return open_postgres(url, chosen)
+            return _open_sql(partial(open_postgres, url), chosen, importer)
         if url.scheme not in ("mongodb", "mongodb+srv"):
             raise FileError(f"{url.scheme}:// is not supported: use postgresql://, mongodb:// or the path of a file")
         _refuse_options(options, ("assume_utc",), "MongoDB, whose times are in UTC")
@@ -89,9 +93,21 @@ def _open(source: str, options: argparse.Namespace, collection: str | None) -> A
         _refuse_options(options, ("schema",), "SQLite")
         if options.datetimes == "original":
             _refuse_options(options, ("assume_utc",), "SQLite with --datetimes original, which converts no timestamp")
-        return open_sqlite(path, chosen)
+        return _open_sql(partial(open_sqlite, path), chosen, importer)
     _refuse_options(options, ("assume_utc",), "a mongodump, whose times are in UTC")
     return open_mongodump(path, chosen)
+
+
+@contextmanager
+def _open_sql(
+    open_source: Callable[[SourceOptions], AbstractContextManager[SourceDatabase]],
+    chosen: SourceOptions,
+    importer: FileImporter,
+) -> Generator[SourceDatabase]:
+    earlier = importer.ask_server(find_earlier_encoding) or EarlierEncoding()
+    with open_source(earlier.applied_to(chosen)) as database:
+        database.notes += earlier.notes(chosen)
+        yield database
 
 
 def _load(
@@ -114,7 +130,7 @@ def _load(
 def _import_in_place(source: str, options: argparse.Namespace, importer: FileImporter) -> None:
     """Import an arangodump's data files like other files: they resume, and add to existing collections."""
     transfers: dict[str, Transfer] = {}
-    with _open(source, options, importer.collection) as database, create_client(options) as client:
+    with _open(source, options, importer) as database, create_client(options) as client:
         target = StepwiseTarget(client, database, _say, replaces=False)
         if options.key or options.primary_key or options.edge or options.table:
             database.omissions.append("the dump's indexes and schemas, because the options change its documents")

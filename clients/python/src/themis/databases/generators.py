@@ -8,10 +8,10 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis.databases.relational import Column
-from themis.databases.source import SourceDatabase
+from themis.databases.source import SQL_TYPE, SourceDatabase
 from themis.formats import ValueFormats
 
-__all__ = ["depends_on_zone", "is_next_value", "omit_newer_generators", "postgres_generator", "sqlite_generator"]
+__all__ = ["depends_on_zone", "is_next_value", "omit_newer_features", "postgres_generator", "sqlite_generator"]
 
 _OF_RELEASE_0_6: Final = ("now", "uuid")
 _GENERATED_DIGITS: Final = 3
@@ -83,8 +83,8 @@ def sqlite_generator(default: str, column: Column, formats: ValueFormats) -> str
     return ("now" if generator == "now" else _CONVERTED[column.kind]) if is_usable else None
 
 
-def omit_newer_generators(database: SourceDatabase) -> None:
-    """Leave out the generators that release 0.6 lacks, and name them."""
+def omit_newer_features(database: SourceDatabase) -> None:
+    """Leave out the generators and SQL types that release 0.6 lacks, and name them."""
     for table in database.tables:
         if (schema := table.definition.schema) is None:
             continue
@@ -94,4 +94,10 @@ def omit_newer_generators(database: SourceDatabase) -> None:
             for name, kind in schema.generated.items()
             if name not in kept
         ]
+        for name, column in schema.schema.get("properties", {}).items():
+            if sql_type := column.pop(SQL_TYPE, None):
+                database.omissions.append(
+                    f"type of {table.name}.{name}: casts to {sql_type} need release 0.7 on all nodes, "
+                    "so write and compare values in the form in which they are stored"
+                )
         table.definition = replace(table.definition, schema=replace(schema, generated=kept))

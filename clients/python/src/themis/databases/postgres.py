@@ -26,6 +26,7 @@ from themis.databases.relational import (
     ForeignKey,
     Index,
     Table,
+    declare_types,
     define_collection,
     note_differences,
     quote,
@@ -123,7 +124,7 @@ class _Snapshot:
             raise FileError(f"The tables of {label} changed as the copy began. Run the command again.")
         self._columns, self._constraints = self._by_owner(catalog.COLUMNS), self._by_owner(catalog.CONSTRAINTS)
         types = {row.oid: row for row in self._query(catalog.TYPES)}
-        self._types = TypeCatalog(types, self._columns, self._formats, assumes_utc=options.assumes_utc)
+        self._types = TypeCatalog(types, self._columns, self._formats, options)
 
     def describe(self) -> SourceDatabase:
         database, relations, indexes = self._database, self._relations, self._by_owner(catalog.INDEXES)
@@ -139,7 +140,10 @@ class _Snapshot:
         if any(type_.has_timestamps for relation in relations.values() for type_ in relation.types.values()):
             precise = [relation.table.name for relation in relations.values() if relation.has_microseconds]
             note_format(database, self._formats, precise)
-        note_differences([relation.table for relation in relations.values()], database)
+        tables = [relation.table for relation in relations.values()]
+        if self._options.declares_types:
+            declare_types(tables)
+        note_differences(tables, database)
         sequences = self._add_sequences()
         for oid, relation in relations.items():
             for row in self._columns[oid]:
@@ -162,7 +166,7 @@ class _Snapshot:
     def _add_column(self, relation: _Relation, row: Any, findings: set[Difference]) -> None:
         # The clients that need --datetimes write durations as text.
         if relation.types[row.name].has_intervals and (
-            Difference.DURATION_TEXT in findings or not self._formats.lossless
+            Difference.DURATION_TEXT in findings or self._options.has_text_intervals or not self._formats.lossless
         ):
             relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
             findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS}
@@ -177,6 +181,7 @@ class _Snapshot:
             ignores_case=row.ignores_case or type_.name == "citext",
             differences=set(filter(None, [*findings, type_.difference, row.is_collated and Difference.COLLATION])),
             uniqueness=type_.uniqueness,
+            sql_type=type_.sql_type,
         )
         if Difference.NOT_FINITE in findings:
             column.schema.update(type=["number", "string"], pattern=_NUMBER_AS_STRING)

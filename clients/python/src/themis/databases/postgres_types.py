@@ -17,6 +17,7 @@ import msgspec
 
 from themis.databases.differences import Difference, UniqueDifference
 from themis.databases.json_numbers import storable_json
+from themis.databases.source import SourceOptions
 from themis.databases.timestamps import fraction_text
 from themis.formats import ValueFormats
 
@@ -34,6 +35,7 @@ _STRING: Final = {"type": ["string"]}
 _INTEGER: Final = {"type": ["integer"]}
 _NUMBER: Final = {"type": ["number"]}
 _DURATION: Final = re.compile(r"P(?:(-?[0-9]+)D)?(?:T(?:(-?[0-9]+)H)?(?:(-?[0-9]+)M)?(?:(-?[0-9.]+)S)?)?")
+_SQL_TYPES: Final = {"bpchar": "char", **{name: name for name in ("date", "timestamp", "timestamptz", "interval")}}
 _UNIT_SECONDS: Final = (86_400, 3600, 60, 1)
 _text: Final = msgspec.json.Decoder(str).decode
 _items: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
@@ -60,6 +62,11 @@ class ValueType(NamedTuple):
     has_intervals: bool = False
     difference: Difference | None = None
     uniqueness: UniqueDifference | None = None
+
+    @property
+    def sql_type(self) -> str | None:
+        """See `Column`."""
+        return None if self.difference is Difference.DURATION_TEXT else _SQL_TYPES.get(self.name)
 
     def select(self, sql: str) -> str:
         """Return the expression that reads a value of this type."""
@@ -157,12 +164,14 @@ class TypeCatalog:
     """The types of a database, from the rows of `postgres_catalog.TYPES` and `COLUMNS`."""
 
     def __init__(
-        self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], formats: ValueFormats, *, assumes_utc: bool
+        self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], formats: ValueFormats, options: SourceOptions
     ) -> None:
         self._types, self._columns = types, columns
         self._known = {known.name: known for known in _known_types(formats)}
-        if assumes_utc:
+        if options.assumes_utc:
             self._known["timestamp"] = self._known["timestamptz"]
+        if options.keeps_padding:
+            self._known["bpchar"] = _text_type("bpchar", Difference.AS_TEXT)
 
     def domains(self, oid: int) -> list[Any]:
         """Return the chain of domains from a type to its base type."""

@@ -12,11 +12,21 @@ from msgspec.structs import replace
 
 from themis._generated.models import CollectionOptionsChange, OnDelete
 from themis.databases.differences import Difference, UniqueDifference, difference_notes, unique_note
-from themis.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
+from themis.databases.source import RESERVED_ATTRIBUTES, SQL_TYPE, SourceDatabase, substitute_attribute, valid_names
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
 from themis.schema.definitions import CollectionDefinition, IndexDefinition, SavedForeignKey, SchemaDefinition
 
-__all__ = ["Check", "Column", "ForeignKey", "Index", "Table", "define_collection", "note_differences", "quote"]
+__all__ = [
+    "Check",
+    "Column",
+    "ForeignKey",
+    "Index",
+    "Table",
+    "declare_types",
+    "define_collection",
+    "note_differences",
+    "quote",
+]
 
 _DESCRIPTION_CHARS_MAX: Final = 1000
 _KEY_COLUMNS_MAX: Final = 16
@@ -39,6 +49,7 @@ class Column:
         generator: That of its default, if it is no constant.
         differences: Why its values compare differently than in the source.
         uniqueness: Why a unique index of it differs.
+        sql_type: What the server can cast its values to.
     """
 
     name: str
@@ -49,6 +60,7 @@ class Column:
     generator: str | None = None
     differences: set[Difference] = field(default_factory=set[Difference])
     uniqueness: UniqueDifference | None = None
+    sql_type: str | None = None
 
 
 class Check(NamedTuple):
@@ -112,6 +124,15 @@ class Table:
 def quote(identifier: str) -> str:
     """Quote an SQL identifier."""
     return '"' + identifier.replace('"', '""') + '"'
+
+
+def declare_types(tables: Iterable[Table]) -> None:
+    """Let the server cast what is written to the columns or compared with them, as the source does."""
+    for column in [column for table in tables for column in table.columns.values() if column.sql_type]:
+        column.schema[SQL_TYPE] = column.sql_type
+        column.differences -= {Difference.NO_ZONE, Difference.DATE, Difference.PADDING}
+        if column.uniqueness is UniqueDifference.PADDING:
+            column.uniqueness = None
 
 
 def note_differences(tables: Iterable[Table], database: SourceDatabase) -> None:

@@ -19,6 +19,7 @@ __all__ = [
     "RESERVED_ATTRIBUTES",
     "SEQUENCES",
     "SEQUENCE_MAX",
+    "SQL_TYPE",
     "Rows",
     "SourceDatabase",
     "SourceOptions",
@@ -30,6 +31,7 @@ __all__ = [
 
 NAME_CHARS_MAX: Final = 63
 SEQUENCES: Final = "_sequences"
+SQL_TYPE: Final = "x-themis-type"
 RESERVED_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 
 SEQUENCE_MAX: Final = 2**53 - 1
@@ -42,12 +44,19 @@ Rows: TypeAlias = Generator[dict[str, Any] | RejectedRow, None, None]
 
 
 class SourceOptions(NamedTuple):
-    """The user's choice of what to copy, and of the format of timestamps."""
+    """The user's choice of what to copy, and of the encoding of values."""
 
     collection: str | None = None
     schemas: Sequence[str] = ()
     datetimes: DatetimeFormat | None = None
     assumes_utc: bool = False
+    has_text_intervals: bool = False
+    keeps_padding: bool = False
+
+    @property
+    def declares_types(self) -> bool:
+        """Whether all values get the encoding that the SQL types of a schema stand for."""
+        return not (self.datetimes or self.has_text_intervals or self.keeps_padding)
 
 
 @dataclass(slots=True)

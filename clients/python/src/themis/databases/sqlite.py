@@ -22,7 +22,7 @@ from themis.databases import sqlite_catalog as catalog
 from themis.databases.differences import Difference, UniqueDifference
 from themis.databases.generators import sqlite_generator
 from themis.databases.json_numbers import storable_json
-from themis.databases.relational import Column, Table, define_collection, note_differences, quote
+from themis.databases.relational import Column, Table, declare_types, define_collection, note_differences, quote
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable
 from themis.databases.sql_expressions import Translator, UntranslatableError, tokenize
 from themis.databases.timestamps import choose_formats, fraction_text, note_format
@@ -89,6 +89,8 @@ class _Snapshot:
             self._settle_primary_key(name, table)
         if "timestamp" in self._conversions.values():
             note_format(database, self._formats, list(self._precise))
+        if self._options.declares_types:
+            declare_types(tables.values())
         note_differences(tables.values(), database)
         for name, table in tables.items():
             catalog.add_foreign_keys(tables, self._connection, name, database.omissions)
@@ -137,6 +139,7 @@ class _Snapshot:
                 column.uniqueness = UniqueDifference.MIXED_TYPES
             if declared == "DATE" and classes <= {"text", "null"}:
                 column.differences.add(Difference.DATE)
+                column.sql_type = None if self._exists(name, f"{quote(own)} IS NOT date({quote(own)})") else "date"
             if own not in keys:  # a conversion could make two keys equal
                 self._apply_declared_type(name, column, declared)
             elif any(re.match(pattern, declared) for pattern in _DECLARED):
@@ -179,6 +182,8 @@ class _Snapshot:
             self._precise[name] = None
         if has_any:
             column.kind = "timestamptz"
+        if has_all or not has_any:
+            column.sql_type = column.kind
         if not has_all:
             column.differences.add(Difference.MIXED_ZONES if has_any else Difference.NO_ZONE)
         elif is_precise and self._formats.lossless:

@@ -17,7 +17,7 @@ import msgspec
 from themis import AlreadyExists, ApiError, ErrorCode, NamespaceNotFound, ThemisClient, ThemisError
 from themis._generated.models import Collection, CollectionChange, ConstraintViolation, GraphCreate, Model, SchemaChange
 from themis.databases.existing import ExistingCollections, raise_sequences
-from themis.databases.generators import omit_newer_generators
+from themis.databases.generators import omit_newer_features
 from themis.databases.source import SourceDatabase
 from themis.databases.stepwise import StepwiseTarget
 from themis.files.errors import FileError
@@ -120,7 +120,7 @@ class Target:
         else:
             why = "a node has a release before 0.7"
             if change is None:
-                omit_newer_generators(self._database)
+                omit_newer_features(self._database)
         if change is None:
             self._report(f"The collections are published one by one, because {why}.")
         return change

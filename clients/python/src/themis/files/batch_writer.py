@@ -32,6 +32,7 @@ from themis import (
 from themis._generated.models import Model
 from themis.files.constraints import Constraints, uuid_of
 from themis.files.errors import FileError
+from themis.files.exact_json import QuotedNumber
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
 from themis.primary_keys import offered_key
@@ -312,6 +313,8 @@ def _json_equal(left: object, right: object) -> bool:
         return left.keys() == right.keys() and all(_json_equal(value, right[name]) for name, value in left.items())
     if is_list(left) and is_list(right):
         return len(left) == len(right) and all(map(_json_equal, left, right))
+    if isinstance(right, QuotedNumber) and left == right.text:  # as release 0.6 imported it
+        return True
     return isinstance(left, bool) == isinstance(right, bool) and left == right
 
 

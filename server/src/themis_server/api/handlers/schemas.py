@@ -29,6 +29,7 @@ from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
 from themis_server.schema.generated import GENERATORS, GENERATORS_OF_0_6, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
+from themis_server.schema.sql_types import declared_types
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json
@@ -150,6 +151,8 @@ class SchemaHandlers:
         if not isinstance(null_removes, bool):
             detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
+        if declared_types(record.schema):
+            self._gateway.require(Feature.SQL_TYPES)
         return record
 
     async def _record(self, queue: str, raw: bytes) -> SchemaRecord:

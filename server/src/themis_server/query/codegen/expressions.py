@@ -57,6 +57,7 @@ from themis_server.query.tree import (
     Unary,
 )
 from themis_server.query.walk import nodes
+from themis_server.schema.sql_types import SQL_TYPES
 from themis_server.storage.exact_json import ExactFloat
 
 if TYPE_CHECKING:
@@ -241,6 +242,8 @@ class ExpressionWriter:
             case Call() if id(node) in self.computed:
                 return self.computed[id(node)]
             case Call("CANONICAL", (operand, FormLiteral())) | Call("REFERENCE", (operand,)) if _is_given(operand):
+                return self._call_once(node)
+            case Call("TO_SQL_TYPE", (Parameter(), Literal(sql_type))) if sql_type in SQL_TYPES:
                 return self._call_once(node)
             case Call("CONCAT", parts) if 1 < len(parts) <= _FORMATTED_MAX and not self._checks_arguments(node):
                 return self._concatenation(parts)

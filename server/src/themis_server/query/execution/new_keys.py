@@ -13,6 +13,7 @@ from themis_server.query.store import Collection
 from themis_server.query.writes.pending_write import Document
 from themis_server.schema.generated import generate_value, sequence_of
 from themis_server.schema.keys import row_key
+from themis_server.schema.sql_types import cast_attributes
 
 _UUID_RANDOM_BITS: Final = ~(0xF << 76 | 0x3 << 62)
 _UUID_VERSION_4: Final = 0x4 << 76 | 0x2 << 62
@@ -21,6 +22,12 @@ _UUID_VERSION_4: Final = 0x4 << 76 | 0x2 << 62
 def random_uuid(bits: int) -> bytes:
     """Return the UUID of version 4 (RFC 9562) for 128 random bits."""
     return (bits & _UUID_RANDOM_BITS | _UUID_VERSION_4).to_bytes(16)
+
+
+def with_sql_types(collection: Collection, document: Document) -> Document:
+    """Return a document with the values that its schema will store, which keys and later searches must use."""
+    casts = cast_attributes(dict(collection.sql_types), document)
+    return document | casts if casts else document
 
 
 def derived_key(collection: Collection, document: Document) -> tuple[bytes, str] | None:
@@ -32,6 +39,8 @@ def derived_key(collection: Collection, document: Document) -> tuple[bytes, str]
     fields = collection.primary_key or [name for name, _ in collection.key_generators if document.get(name) is not None]
     if not fields:
         return None
+    if collection.sql_types:
+        document = with_sql_types(collection, document)
     uuid, name = row_key(dict(collection.key_defaults, **document) if collection.key_defaults else document, fields)
     return uuid_to_bytes(uuid), name
 

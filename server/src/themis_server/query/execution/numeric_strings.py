@@ -20,9 +20,9 @@ from themis_server.query.planner.steps import RowChecker
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
-from themis_server.query.values.durations import duration_seconds
 from themis_server.query.values.order import compare
 from themis_server.query.values.timestamps import check_timestamps, is_date, midnights, misordered_ranges
+from themis_server.schema.durations import duration_seconds
 
 _CHARACTERS_SHOWN: Final = 40
 _PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")

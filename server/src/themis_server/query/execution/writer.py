@@ -20,7 +20,13 @@ from themis_server._generated.names import InvalidName
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.errors import MisorderedWriteError, Number, QueryError, RefusedWriteError
 from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
-from themis_server.query.execution.new_keys import derived_key, generate_key_values, lacks_key_values, random_uuid
+from themis_server.query.execution.new_keys import (
+    derived_key,
+    generate_key_values,
+    lacks_key_values,
+    random_uuid,
+    with_sql_types,
+)
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.scan import parse_key, uuid_of
 from themis_server.query.planner.steps import ModifyOptions
@@ -181,15 +187,15 @@ class Writer:
         """Return a document with a change merged into it, as the options say."""
         options = self.options
         if options.has_operators:
-            return without_system(with_operators(without_system(old), without_system(change)))
+            return self.require_object(without_system(with_operators(without_system(old), without_system(change))))
         merged = without_system(merge(old, change, deep=options.merge_objects))
         return merged if options.keep_null else without_nulls(merged, change)
 
     def require_object(self, document: Any) -> Document:
-        """Return the document, or raise an error if it is not an object."""
+        """Return the document with its SQL types, or raise an error if it is not an object."""
         if document.__class__ is not dict:
             raise QueryError(Number.DOCUMENT_TYPE_INVALID, "a document must be an object")
-        return document
+        return with_sql_types(self.collection, document) if self.collection.sql_types else document
 
     # Writing
 

@@ -8,7 +8,9 @@ from typing import Any, Final, NamedTuple
 
 from themis_server.query.filters.conditions import Condition, ElementMatch, Junction, PathMatch, position_of
 from themis_server.query.filters.instants import by_time
+from themis_server.schema.sql_types import cast_operand
 
+_ALL_DURATIONS: Final = '"-P9999999999D", "P9999999999D"'
 _TEMPLATES: Final = {
     "$has": "{value} IN {field}[*]",
     "$size": "(IS_ARRAY({field}) && LENGTH({field}) == {value})",
@@ -76,6 +78,9 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     if sign in _TEMPLATES:
         return _TEMPLATES[sign].format(field=field, value=value)
     text, required = f"{field} {sign} {value}", condition.required_type
+    if required == "string" and cast_operand(operand, "interval") != operand:
+        # No number lies between two strings, unless the attribute is an interval and so they are cast.
+        return f"((IS_STRING({field}) || IN_RANGE({field}, {_ALL_DURATIONS}, true, true)) && {text})"
     return text if required is None else f"(IS_{required.upper()}({field}) && {text})"
 
 

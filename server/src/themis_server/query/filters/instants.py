@@ -26,7 +26,7 @@ def by_time(condition: Condition) -> Condition:
     cuts_before = sign in (">=", "<")
     if cuts_before and not int(finer):
         return Comparison(names, sign, f"{millisecond}0")
-    cut = millisecond + finer + (_AFTER_DIGITS if cuts_before else _AFTER_ZONE)
+    cut = millisecond + finer[:-1] + chr(ord(finer[-1]) - cuts_before) + _AFTER_ZONE  # also for times without a zone
     before_whole, after_whole = millisecond + _AFTER_DIGITS, millisecond + _AFTER_ZONE
     if sign in (">", ">="):
         outer, gap = Comparison(names, ">", cut), (before_whole, after_whole)

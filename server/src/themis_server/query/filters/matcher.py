@@ -34,6 +34,7 @@ from themis_server.query.values.canonical import Converter, converter
 from themis_server.query.values.letter_case import lower_case
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
+from themis_server.schema.sql_types import cast_operand
 
 _REGEX_SECONDS_MAX: Final = 1.0
 """For all strings of one document, since no query time limit applies."""
@@ -79,7 +80,11 @@ class Matcher:
             return _path_test(names, self._all(condition.operands, STORED), self._all(condition.at_position, STORED))
         if condition.operator == "$regex":
             return lambda document: self._search(condition.value, member_at(document, names))
-        form = comparison_form(select_path(subject, names), GIVEN) if condition.operator in _EQUALITIES else ()
+        stored = select_path(subject, names)
+        for sql_type in {one.sql_type for one in stored if one.sql_type and not one.path}:
+            if condition.operator in _EQUALITIES or condition.required_type == "string":
+                condition = condition._replace(value=cast_operand(condition.value, sql_type))
+        form = comparison_form(stored, GIVEN) if condition.operator in _EQUALITIES else ()
         if form and self._namespace is not None:
             return _reference_test(condition, converter(form), self._namespace)
         return _comparison_test(condition)

@@ -5,9 +5,11 @@ from __future__ import annotations
 from types import NoneType
 from typing import Any, Final
 
+from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import casts
+from themis_server.schema.sql_types import SQL_TYPES, cast_operand
 
 _NAMES: Final[dict[type, str]] = {
     NoneType: "null",
@@ -46,6 +48,23 @@ def to_string(run: Run, value: Any) -> Any:
 def to_array(run: Run, value: Any) -> Any:
     """Cast to an array: an object gives its values, null an empty array, and a scalar one element."""
     return casts.to_array(value)
+
+
+@function(
+    "TO_SQL_TYPE",
+    examples={
+        'TO_SQL_TYPE("2024-02-01 13:00+01:00", "timestamp")': '"2024-02-01T12:00:00.000"',
+        'TO_SQL_TYPE(DATE_ISO8601(2024, 2, 1), "date")': '"2024-02-01"',
+    },
+)
+def to_sql_type(run: Run, value: Any, type: Any) -> Any:
+    """Spell a value, or each one in an array, as an attribute with this `x-themis-type` stores it.
+
+    A value that is not of that type stays as it is.
+    """
+    if type not in SQL_TYPES:
+        return warn_invalid(run, "TO_SQL_TYPE", f"the type must be one of {', '.join(SQL_TYPES)}")
+    return cast_operand(value, type)
 
 
 @function("IS_NULL", examples={"IS_NULL({}.name)": "true", "IS_NULL(0)": "false"})

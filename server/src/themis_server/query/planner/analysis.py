@@ -46,6 +46,7 @@ from themis_server.query.tree import (
     Unary,
 )
 from themis_server.query.walk import children, nodes
+from themis_server.schema.sql_types import SQL_TYPES
 
 CLOCK: Final = "DATE_NOW"
 """The function that is stable: every node gives it the same value throughout a statement."""
@@ -182,6 +183,8 @@ def is_infallible(node: Node) -> bool:
             case Index() | Ternary() | Object() | Member():
                 pass
             case Call("CANONICAL", (_, FormLiteral())) | Spellings() | RowKeys():
+                pass
+            case Call("TO_SQL_TYPE", (_, Literal(sql_type))) if sql_type in SQL_TYPES:
                 pass
             case Call(name) if name in _INFALLIBLE_FUNCTIONS:
                 pass

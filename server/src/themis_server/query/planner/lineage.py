@@ -43,6 +43,9 @@ class Origin(NamedTuple):
     is_integer: bool = False
     child: str = ""
     """For a foreign key, the collection that declares it."""
+    sql_type: str = ""
+    owner: str = ""
+    """For a stored value, its collection if that declares SQL types, or else `*`. Empty for a computed one."""
 
 
 Lineage = frozenset[Origin]
@@ -66,20 +69,25 @@ def of_document(collection: Collection | None) -> Lineage:
     found += [Origin(("_id",), Source.ID, name), Origin(("_key",), Source.KEY, name)]
     if collection is None:
         return frozenset([*found, Origin((), Source.UNKNOWN)])
+    types: dict[Path, str] = {(attribute,): sql_type for attribute, sql_type in collection.sql_types}
     for field in collection.key_fields:
         if field.parent:
             source = Source.FOREIGN_PART if field.is_part else Source.FOREIGN_KEY
         else:
             source = Source.PRIMARY_PART if field.is_part else Source.PRIMARY_KEY
         named = "" if field.is_part else field.parent or name
-        found.append(Origin(field.path, source, named, field.is_integer, name if field.parent else ""))
-    return frozenset([*found, *STORED])
+        origin = Origin(field.path, source, named, field.is_integer, name if field.parent else "")
+        found.append(origin._replace(sql_type=types[field.path], owner=name) if field.path in types else origin)
+    keys = {one.path for one in found}
+    found += [Origin(path, Source.STORED, sql_type=one, owner=name) for path, one in types.items() if path not in keys]
+    return frozenset([*found, Origin((), Source.STORED, owner=name if types else "*")])
 
 
 def of_vertex(collections: Iterable[Collection]) -> Lineage:
     """Return the lineage of a document that may be in some collections, or in another."""
-    declared = [one for collection in collections for one in of_document(collection) if one.source in _FOREIGN]
-    return of_document(None) | {one._replace(is_integer=False) for one in declared}
+    origins = [one for collection in collections for one in of_document(collection)]
+    declared = [one._replace(is_integer=False) for one in origins if one.source in _FOREIGN or one.sql_type]
+    return of_document(None).union(declared)
 
 
 def union(lineages: Iterable[Lineage]) -> Lineage:
@@ -102,6 +110,8 @@ def select(lineage: Lineage, selector: Selector = EACH) -> Lineage:
         return _ENDPOINT
     found = [Origin(one.path[1:], *one[1:]) for one in lineage if one.path and _overlap(one.path[0], selector)]
     inherited = Source.GIVEN if any([not one.path for one in found]) else Source.UNKNOWN
+    if typed := {one.owner for one in found if one.sql_type and not one.path}:  # other collections may lack the type
+        found += [one for one in lineage if not one.path and one.source <= Source.UNKNOWN and one.owner not in typed]
     return frozenset(found + [one for one in lineage if not one.path and one.source <= inherited])
 
 

@@ -3,6 +3,8 @@
 This pass follows the `lineage` of each value through a logical plan. Wherever an operator, a function, a grouping or an
 UPSERT compares references, it converts both sides to canonical form. Equality is ordinary from then on, so no optimizer
 rule can change the result, and queries still return references as they are stored.
+
+The same pass adds the `implicit_casts` of comparisons with attributes that have an SQL type.
 """
 
 from __future__ import annotations
@@ -22,6 +24,7 @@ from themis_server.query.planner.function_lineage import (
     result_lineage,
     without_member,
 )
+from themis_server.query.planner.implicit_casts import with_cast, with_casts
 from themis_server.query.planner.lineage import (
     GIVEN,
     GIVEN_INTEGER,
@@ -87,6 +90,7 @@ from themis_server.query.values.canonical import EACH, Form, Path, array_form
 from themis_server.query.walk import NodeT, map_children, nodes
 
 _EQUALITIES: Final = ("==", "!=", "IN", "NOT IN")
+_COMPARISONS: Final = (*_EQUALITIES, "<", "<=", ">", ">=")
 _COMPARING_FUNCTIONS: Final = SET_FUNCTIONS | VALUE_FUNCTIONS | {"POSITION", "MATCHES", "SORTED_UNIQUE"}
 _MERGES: Final = {"COUNT": "SUM", "LENGTH": "SUM", "MIN": "MIN", "MAX": "MAX"}
 """The aggregate that merges the results of another."""
@@ -181,6 +185,8 @@ class ReferenceEquality:
         for example in step.examples:
             value, lineage = self._trace(example.value)
             stored = select_path(document, example.path)
+            if sql_type := next((one.sql_type for one in stored if not one.path), ""):  # as its insert is cast
+                value = with_cast(value, sql_type, self._parameters)
             if not step.has_filter_syntax and lineage != GIVEN_INTEGER:
                 lineage |= GIVEN  # an example is usually inserted too, and a write accepts any spelling from any source
             self._variables[example.variable.id] = lineage
@@ -272,9 +278,25 @@ class ReferenceEquality:
             case Expansion() | Match():
                 return self._expansion(node)
         node, inputs = self._children(node)
+        node = self._with_casts(node, inputs)
         if isinstance(node, Binary | Quantified) and node.operator in _EQUALITIES:
             return _comparison(node, *inputs[-2:]), NO_REFERENCE
         return _call(node, inputs) if isinstance(node, Call) else node, self._lineage(node, inputs)
+
+    def _with_casts(self, node: Node, inputs: Sequence[Lineage]) -> Node:
+        match node:
+            case Binary() | Quantified() if node.operator in _COMPARISONS:
+                compared = list(map(select_path, inputs[-2:], _compared_paths(node)))
+                left, right = with_casts((node.left, node.right), compared, self._parameters)
+                return node if left is node.left and right is node.right else replace(node, left=left, right=right)
+            case Call("IN_RANGE", arguments):
+                compared = list(inputs[:3])
+            case Call("POSITION", arguments):
+                compared = [select(inputs[0]), inputs[1]]
+            case _:
+                return node
+        operands = with_casts(arguments[: len(compared)], compared, self._parameters)
+        return replace(node, arguments=(*operands, *arguments[len(compared) :]))
 
     def _children(self, node: NodeT) -> tuple[NodeT, list[Lineage]]:
         inputs = []
@@ -344,7 +366,7 @@ class ReferenceEquality:
 
     def _member(self, of: Lineage, key: Node) -> Lineage:
         """Return the lineage of `of[key]`."""
-        names = frozenset([one.path[0] for one in of if one.path and one.source > Source.UNKNOWN])
+        names = frozenset([one.path[0] for one in of if one.path and (one.source > Source.UNKNOWN or one.sql_type)])
         match self._constant(key):
             case Literal(int() as position) if position >= 0:
                 return select(of, position)
@@ -377,9 +399,9 @@ class ReferenceEquality:
 def _may_compare(node: Node) -> bool:
     match node:
         case Binary(operator) | Quantified(operator=operator):
-            return operator in _EQUALITIES
+            return operator in _COMPARISONS
         case Call(name):
-            return name in _COMPARING_FUNCTIONS
+            return name in _COMPARING_FUNCTIONS or name == "IN_RANGE"
     return node.distinct if isinstance(node, Result) else isinstance(node, Collect | Window | Modify)
 
 
@@ -416,9 +438,12 @@ def _object_lineage(node: Object, inputs: Sequence[Lineage]) -> Lineage:
     return union([spread, *members])
 
 
+def _compared_paths(node: Binary | Quantified) -> list[Path]:
+    return [(EACH,) * isinstance(node, Quantified), (EACH,) * node.operator.endswith("IN")]
+
+
 def _comparison(node: Binary | Quantified, left: Lineage, right: Lineage) -> Node:
-    paths: list[Path] = [(EACH,) * isinstance(node, Quantified), (EACH,) * node.operator.endswith("IN")]
-    one, other = _operands((node.left, node.right), (left, right), paths)
+    one, other = _operands((node.left, node.right), (left, right), _compared_paths(node))
     return replace(node, left=one, right=other)
 
 

@@ -1,0 +1,63 @@
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta, timezone
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from themis_server.metadata.schemas import Schema, SchemaRecord
+from themis_server.schema.sql_types import KEYWORD, SQL_TYPES, TEMPORAL, cast_attributes, cast_operand
+from themis_server.schema.subschemas import InvalidSchema
+
+MOMENTS = st.datetimes(datetime(2, 1, 1), datetime(9998, 1, 1), timezones=st.just(UTC))
+UUID = "00000000-0000-4000-8000-000000000000"
+
+
+@pytest.mark.medium
+@given(MOMENTS, st.integers(-720, 720), st.sampled_from(TEMPORAL), st.sampled_from("T "))
+def test_a_cast_keeps_the_time_and_is_idempotent(moment, offset, sql_type, separator):
+    cast = cast_operand(moment.astimezone(timezone(timedelta(minutes=offset))).isoformat(separator), sql_type)
+    assert datetime.fromisoformat(cast).replace(tzinfo=UTC) == moment
+    assert cast == cast_operand(moment.replace(tzinfo=None).isoformat(), sql_type) == cast_operand(cast, sql_type)
+
+
+@pytest.mark.parametrize("sql_type", SQL_TYPES)
+def test_other_values_stay(sql_type):
+    values = [
+        None,
+        True,
+        {},
+        [["2024-02-01 00:00"]],
+        1e300,
+        "",
+        "2024-02",
+        "2024-02-30 10:00",
+        "infinity",
+        "P1M",
+        "P1Y",
+    ]
+    assert cast_operand([*values, "0001-01-01T00:00+01:00"], sql_type) == [*values, "0001-01-01T00:00+01:00"]
+    assert cast_attributes({"a": sql_type}, {"a": 5}) == {}
+
+
+def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
+    schema = Schema(SchemaRecord({"properties": {"at": {KEYWORD: "timestamp"}}}), 1)
+    old = b'{"at":"2024-02-01T00:00:00Z","n":1.50}'
+    assert not schema.conforms(old, UUID)
+    assert schema.prepare_document(old, UUID, 0, 99).document == b'{"at":"2024-02-01T00:00:00.000","n":1.50}'
+    assert schema.prepare_patch(old, b'{"n":2}', UUID, 99)[:2] == (b'{"n":2,"at":"2024-02-01T00:00:00.000"}', [])
+
+
+@pytest.mark.parametrize(
+    ("schema", "message"),
+    [
+        ({"properties": {"a": {KEYWORD: "datetime"}}}, "must be one of date, "),
+        ({"properties": {"a": {KEYWORD: ["date"]}}}, "must be one of date, "),
+        ({"properties": {"a": {"items": {KEYWORD: "date"}}}}, "only to top-level attributes"),
+        ({"properties": {"a": {"$ref": "#/$defs/a"}}, "$defs": {"a": {KEYWORD: "date"}}}, "only to top-level"),
+    ],
+)
+def test_a_type_that_would_have_no_effect_is_refused(schema, message):
+    with pytest.raises(InvalidSchema, match=message):
+        Schema(SchemaRecord(schema), 1).compile()
