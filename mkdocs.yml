@@ -160,6 +160,7 @@ nav:
       - operate/repair.md
       - operate/disk-full.md
       - operate/quorum-loss.md
+      - operate/standby.md
       - operate/etcd.md
       - operate/queries.md
       - operate/monitoring.md
@@ -299,3 +300,4 @@ nav:
       - 0063 A script is one query plan: adr/0063-a-script-is-one-plan.md
       - 0064 Nodes with seeds wait for init: adr/0064-nodes-with-seeds-wait-for-init.md
       - 0065 A cluster starts with one shard, and splits by size and load: adr/0065-shards-follow-size-and-load.md
+      - 0066 A standby site is part of the cluster: adr/0066-a-standby-is-part-of-the-cluster.md

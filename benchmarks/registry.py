@@ -29,6 +29,7 @@ from benchmarks.scenarios import (
     query_tpch,
     scale_out,
     secured,
+    standby,
     tpcc,
     transfers,
 )
@@ -72,6 +73,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "cluster-overload": cluster_overload.run,
     "cluster-rebalance": cluster_rebalance.run,
     "move-impact": move_impact.run,
+    "standby": standby.run,
 }
 FIXED_ROUNDS: Final = {
     "scale-out": scale_out.ROUNDS,

@@ -5403,6 +5403,39 @@ paths:
               examples:
                 set:
                   value: {replicas: 3, epoch: 58}
+  /api/admin/primary:
+    put:
+      operationId: adminSetPrimary
+      tags: [Administration]
+      summary: Choose the primary datacenter.
+      description: |
+        Only the nodes of this datacenter hold voters, and the data nodes of every other one form a standby site, with non-voting
+        copies of all shards. Naming a standby site switches to it without losing a write. Returns at once; adminStatus has a
+        finding until the voters have moved. Fails with `placement_refused` if the metadata is in etcd, an upgrade to 0.7 is not
+        finalized, or the datacenter has no data node or one that is down.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: operator, scope: cluster}
+      x-themis-errors: [$every, $body, $topology_write, placement_refused]
+      requestBody:
+        description: The datacenter.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PrimaryTarget'}
+            examples:
+              east:
+                value: {datacenter: east}
+      responses:
+        '200':
+          description: The primary was set.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PrimarySet'}
+              examples:
+                set:
+                  value: {datacenter: east, epoch: 58}
   /api/admin/upgrade/finalize:
     post:
       operationId: adminFinalizeUpgrade
@@ -9816,6 +9849,20 @@ components:
           type: array
           description: What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7.
           items: {$ref: '#/components/schemas/FailureDomain'}
+        primary: {type: string, description: The only datacenter that holds voters; missing if all may.}
+        standby_sites:
+          type: array
+          description: The other datacenters with data nodes; missing if there is no primary, or none.
+          items: {$ref: '#/components/schemas/StandbySite'}
+    StandbySite:
+      type: object
+      description: A datacenter whose nodes hold non-voting copies of all shards, and can take over from the primary.
+      required: [datacenter, nodes, complete]
+      properties:
+        datacenter: {type: string, description: The datacenter.}
+        nodes: {description: How many nodes it has., $ref: '#/components/schemas/Count'}
+        complete: {type: boolean, description: 'Whether it could be promoted now: a majority of its nodes answers, and one of them has all data.'}
+        lag_s: {type: number, format: double, description: Its most current node has every write that was acknowledged this many seconds ago; missing if none is known to have all data., minimum: 0}
     FailureDomain:
       type: object
       description: A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0.
@@ -10206,6 +10253,20 @@ components:
       properties:
         replicas: {type: integer, format: int32, description: The desired number of voters per shard., minimum: 1, maximum: 9}
         epoch: {description: The epoch of the topology that names this owner., $ref: '#/components/schemas/Epoch'}
+    PrimaryTarget:
+      type: object
+      description: The desired primary datacenter.
+      additionalProperties: false
+      required: [datacenter]
+      properties:
+        datacenter: {type: string, description: A value of `node.datacenter`; empty lets all datacenters hold voters again., maxLength: 255}
+    PrimarySet:
+      type: object
+      description: The new primary datacenter.
+      required: [datacenter, epoch]
+      properties:
+        datacenter: {type: string, description: The datacenter; empty if there is no primary.}
+        epoch: {description: The epoch of the topology., $ref: '#/components/schemas/Epoch'}
     UpgradeFinalized:
       type: object
       description: The release of a cluster.

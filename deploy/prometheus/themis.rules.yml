@@ -56,6 +56,14 @@ groups:
         annotations:
           summary: "The loss of {{ $labels.level }} {{ $labels.domain }} would stop {{ $value }} groups; themis-admin status names them."
           runbook: docs/operate/monitoring.md#themisfailuredomainatrisk
+      - alert: ThemisStandbyBehind
+        # Other nodes export 0.
+        expr: min by (job) (themis_standby_lag_seconds > 0) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby site lags by {{ $value }} s."
+          runbook: docs/operate/monitoring.md#themisstandbybehind
       - alert: ThemisUnavailable
         # A failover is over within a minute; a longer window would still count its errors. Load balancers poll getReady.
         expr: >-

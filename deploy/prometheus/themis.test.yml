@@ -71,6 +71,27 @@ tests:
               summary: The loss of rack dc1/a would stop 2 groups; themis-admin status names them.
               runbook: docs/operate/monitoring.md#themisfailuredomainatrisk
 
+  - name: a standby is behind once all its nodes are
+    interval: 1m
+    input_series:
+      - series: 'themis_standby_lag_seconds{job="themis", instance="node-1"}'
+        values: "0x30"
+      - series: 'themis_standby_lag_seconds{job="themis", instance="node-4"}'
+        values: "90x30"
+      - series: 'themis_standby_lag_seconds{job="themis", instance="node-5"}'
+        values: "0.2x10 40x20"
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: ThemisStandbyBehind
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: ThemisStandbyBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: themis}
+            exp_annotations:
+              summary: The standby site lags by 40 s.
+              runbook: docs/operate/monitoring.md#themisstandbybehind
+
   - name: a failover is not an outage
     interval: 15s
     input_series:

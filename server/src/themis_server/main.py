@@ -7,8 +7,10 @@ import gc
 import os
 import resource
 import signal
+import sys
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from typing import Literal, NoReturn
 
 import uvloop
 
@@ -46,15 +48,26 @@ def run(config: Config, notes: Sequence[str] = (), *, reload_config: Callable[[]
         _log.warning("config.warning", warning=warning)
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-            dismissed = runner.run(_serve(config, handler, reload_config or (lambda: config)))
+            ending = runner.run(_serve(config, handler, reload_config or (lambda: config)))
         log.write_suppressed()
     finally:
         handler.flush()  # before the CLI prints a startup error to the same stream
-    return 1 if dismissed else 0
+    if ending == "restart":
+        _restart()
+    return 1 if ending == "removed" else 0
 
 
-async def _serve(config: Config, handler: log.LogHandler, reload_config: Callable[[], Config]) -> bool:
-    """Run the node and return whether the cluster removed it."""
+def _restart() -> NoReturn:
+    """Start again under the same process id, so that whatever supervises the node sees no exit."""
+    if descriptor := os.environ.get(systemd.SUPERVISOR_FD):
+        os.set_inheritable(int(descriptor), True)
+    os.execv(sys.executable, [sys.executable, *sys.orig_argv[1:]])
+
+
+async def _serve(
+    config: Config, handler: log.LogHandler, reload_config: Callable[[], Config]
+) -> Literal["stopped", "removed", "restart"]:
+    """Run the node and return why it ended."""
     stop_requested = asyncio.Event()
     loop = asyncio.get_running_loop()
     for number in (signal.SIGTERM, signal.SIGINT):
@@ -64,7 +77,7 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     loop.add_signal_handler(signal.SIGHUP, node.reload, reload_config)
     node.watch_log(handler)
     if not await _start_unless_stopped(node, stop_requested):
-        return False
+        return "stopped"
     if text := instructions(node.config, node.endpoint):
         print_text(text)
     gc.collect()
@@ -72,18 +85,19 @@ async def _serve(config: Config, handler: log.LogHandler, reload_config: Callabl
     gc.set_threshold(*_GC_THRESHOLDS)
     announcement.publish(config.node.data_path, node.endpoint)
     systemd.notify("READY=1")
-    ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed)]
+    ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed, node.site.restart)]
     watchdog = asyncio.ensure_future(systemd.run_watchdog())
     guard = asyncio.ensure_future(guard_memory(config.memory.kill_workers_at))
     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
     for end in ends:
         end.cancel()
-    systemd.notify("STOPPING=1")
+    if stop_requested.is_set() or node.removed.is_set():
+        systemd.notify("STOPPING=1")
     announcement.withdraw(config.node.data_path)
     await node.stop()
     watchdog.cancel()
     guard.cancel()
-    return node.removed.is_set()
+    return "removed" if node.removed.is_set() else "stopped" if stop_requested.is_set() else "restart"
 
 
 async def _start_unless_stopped(node: Node, stop_requested: asyncio.Event) -> bool:

@@ -106,7 +106,7 @@ USE_THE_RESERVE = {
 }  # fmt: skip
 NEEDS_OTHER_NODES = {
     "adminRemoveNode", "adminDrainNode", "adminUndrainNode", "adminReplaceReplica", "adminRevokeJoinToken",
-    "adminFinalizeUpgrade",
+    "adminFinalizeUpgrade", "adminSetPrimary",
 }  # fmt: skip
 """Changes of a cluster that a node which is alone refuses, or has nothing to do for (a token can be revoked once)."""
 

@@ -65,9 +65,9 @@ export const ADDITIONS: Readonly<Record<string, readonly string[]>> = {
     "writeDocuments/array_matching",
   ],
   "0.7": [
-    "adminFinalizeUpgrade", "checkSchema/primary_key_index", "commitSchemaChange",
-    "createDownsamplingRule", "dropDownsamplingRule", "getReady?caught_up", "getSchemaChange",
-    "listDownsamplingRules", "listSchemaChanges", "loadEntities", "search",
-    "setSchema/primary_key_index", "startSchemaChange",
+    "adminFinalizeUpgrade", "adminSetPrimary", "checkSchema/primary_key_index",
+    "commitSchemaChange", "createDownsamplingRule", "dropDownsamplingRule",
+    "getReady?caught_up", "getSchemaChange", "listDownsamplingRules", "listSchemaChanges",
+    "loadEntities", "search", "setSchema/primary_key_index", "startSchemaChange",
   ],
 };

@@ -291,6 +291,7 @@ export type {
   ShardCount,
   SlowStatement,
   StagingCollection,
+  StandbySite,
   TokenRange,
   TransactionEffects,
   TransactionWrite,

@@ -4251,6 +4251,30 @@ export interface FailureDomain {
   readonly groups: readonly string[];
 }
 
+/**
+ * A datacenter whose nodes hold non-voting copies of all shards, and can take
+ * over from the primary.
+ */
+export interface StandbySite {
+  /** The datacenter. */
+  readonly datacenter: string;
+
+  /** How many nodes it has. */
+  readonly nodes: number;
+
+  /**
+   * Whether it could be promoted now: a majority of its nodes answers, and one
+   * of them has all data.
+   */
+  readonly complete: boolean;
+
+  /**
+   * Its most current node has every write that was acknowledged this many
+   * seconds ago; missing if none is known to have all data.
+   */
+  readonly lag_s?: number;
+}
+
 /** The state of the cluster. */
 export interface ClusterStatus {
   /** Its name. */
@@ -4326,6 +4350,15 @@ export interface ClusterStatus {
    * missing before 0.7.
    */
   readonly failure_domains?: readonly FailureDomain[];
+
+  /** The only datacenter that holds voters; missing if all may. */
+  readonly primary?: string;
+
+  /**
+   * The other datacenters with data nodes; missing if there is no primary, or
+   * none.
+   */
+  readonly standby_sites?: readonly StandbySite[];
 }
 
 /** The replicas that a node holds. */
@@ -4936,6 +4969,23 @@ export interface ReplicasSet {
   readonly replicas: number;
 
   /** The epoch of the topology that names this owner. */
+  readonly epoch: number;
+}
+
+/** The desired primary datacenter. */
+export interface PrimaryTarget {
+  /**
+   * A value of `node.datacenter`; empty lets all datacenters hold voters again.
+   */
+  readonly datacenter: string;
+}
+
+/** The new primary datacenter. */
+export interface PrimarySet {
+  /** The datacenter; empty if there is no primary. */
+  readonly datacenter: string;
+
+  /** The epoch of the topology. */
   readonly epoch: number;
 }
 

@@ -153,6 +153,7 @@ import type {
   ShardCount,
   SlowStatement,
   StagingCollection,
+  StandbySite,
   TokenRange,
   Topology,
   TransactionEffects,
@@ -1021,6 +1022,13 @@ export const isFailureDomain: Shape<FailureDomain> = record<FailureDomain>({
   groups: list(text),
 });
 
+export const isStandbySite: Shape<StandbySite> = record<StandbySite>({
+  datacenter: text,
+  nodes: integer,
+  complete: flag,
+  lag_s: optional(number),
+});
+
 export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   cluster: text,
   node_id: text,
@@ -1038,6 +1046,8 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   checking_constraints: optional(flag),
   recommendations: optional(list(text)),
   failure_domains: optional(list(isFailureDomain)),
+  primary: optional(text),
+  standby_sites: optional(list(isStandbySite)),
 });
 
 export const isReplicaCounts: Shape<ReplicaCounts> = record<ReplicaCounts>({

@@ -157,6 +157,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "adminCancelRebalance": ("POST", "/api/admin/rebalance/cancel"),
     "adminRollBackRebalance": ("POST", "/api/admin/rebalance/rollback"),
     "adminSetReplicas": ("PUT", "/api/admin/replicas"),
+    "adminSetPrimary": ("PUT", "/api/admin/primary"),
     "adminFinalizeUpgrade": ("POST", "/api/admin/upgrade/finalize"),
     "adminEncryptionStatus": ("GET", "/api/admin/encryption"),
     "adminRotateKey": ("POST", "/api/admin/encryption/rotate"),

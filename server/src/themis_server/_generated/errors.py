@@ -1363,7 +1363,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         status=503,
         title="Shutting down",
         meaning="The node is finishing accepted requests and rejects new ones.",
-        cause="It received SIGTERM, for an upgrade or a move.",
+        cause="It received SIGTERM, for an upgrade or a move. Or its site was down, and the standby site may have replaced it.",
         remedy="Use another node, or wait for a single node to restart.",
         retryable="yes",
     ),

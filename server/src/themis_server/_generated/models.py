@@ -202,6 +202,8 @@ __all__ = [
     "PointsFound",
     "PointsQuery",
     "PointsToAppend",
+    "PrimarySet",
+    "PrimaryTarget",
     "Problem",
     "PutItem",
     "QueryCollection",
@@ -277,6 +279,7 @@ __all__ = [
     "ShardsPlaced",
     "SlowStatement",
     "StagingCollection",
+    "StandbySite",
     "TimeUnit",
     "TokenRange",
     "Topology",
@@ -3873,6 +3876,24 @@ class FailureDomain(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The first 100 of those groups."""
 
 
+class StandbySite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """A datacenter whose nodes hold non-voting copies of all shards, and can take over from the primary."""
+
+    datacenter: str
+    """The datacenter."""
+
+    nodes: int
+    """How many nodes it has."""
+
+    complete: bool
+    """Whether it could be promoted now: a majority of its nodes answers, and one of them has all data."""
+
+    lag_s: float | None = None
+    """Its most current node has every write that was acknowledged this many seconds ago; missing if none is known to
+    have all data.
+    """
+
+
 class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The state of the cluster."""
 
@@ -3923,6 +3944,12 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     failure_domains: list[FailureDomain] | None = None
     """What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7."""
+
+    primary: str | None = None
+    """The only datacenter that holds voters; missing if all may."""
+
+    standby_sites: list[StandbySite] | None = None
+    """The other datacenters with data nodes; missing if there is no primary, or none."""
 
 
 class ReplicaCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -4541,6 +4568,23 @@ class ReplicasSet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     epoch: int
     """The epoch of the topology that names this owner."""
+
+
+class PrimaryTarget(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The desired primary datacenter."""
+
+    datacenter: Annotated[str, msgspec.Meta(max_length=255)]
+    """A value of `node.datacenter`; empty lets all datacenters hold voters again."""
+
+
+class PrimarySet(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The new primary datacenter."""
+
+    datacenter: str
+    """The datacenter; empty if there is no primary."""
+
+    epoch: int
+    """The epoch of the topology."""
 
 
 class UpgradeFinalized(msgspec.Struct, kw_only=True, frozen=True, gc=False):

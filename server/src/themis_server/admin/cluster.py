@@ -15,6 +15,7 @@ import msgspec
 
 from themis_server._generated.placement import shard_name
 from themis_server.admin import upgrade
+from themis_server.admin.findings import cluster_findings, format_groups, spread_findings
 from themis_server.admin.node_status import (
     STATUS,
     TRANSFER,
@@ -29,13 +30,14 @@ from themis_server.admin.node_status import (
     encode_transfer_request,
 )
 from themis_server.admin.shard_state import ShardState, assemble
+from themis_server.admin.standby import StandbySite, standby_findings, standby_sites
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, Leader, NodeHealth
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import machine_of
 from themis_server.jobs.record import Job
-from themis_server.metadata import transitions
+from themis_server.metadata import sites, transitions
 from themis_server.metadata.failure_domains import Domain, FailureDomains, voters_by_group
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.replication.views import GroupStatus
@@ -98,6 +100,7 @@ class ClusterState(NamedTuple):
     """For each rack and datacenter, the groups that would have no majority without it."""
     is_checking_constraints: bool = False
     recommendations: tuple[str, ...] = ()
+    standby: tuple[StandbySite, ...] = ()
 
 
 class ClusterOperations:
@@ -165,9 +168,13 @@ class ClusterOperations:
         statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
         unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
         metadata = self._metadata()
-        findings = list(_findings(topology, metadata, nodes, unresponsive, shards, unsettled, lagging))
+        findings = list(
+            cluster_findings(topology, metadata.unwritable_reason, nodes, unresponsive, shards, unsettled, lagging)
+        )
         domains, voters = FailureDomains.of(topology), self._active_voters(topology)
-        findings += _spread_findings(topology, domains, voters)
+        findings += spread_findings(topology, domains, voters)
+        standby = tuple(standby_sites(topology, statuses))
+        findings += standby_findings(topology, standby)
         down = {node_id for node_id, state in nodes.items() if state.health == "down"}.union(unresponsive)
         reports = [status.constraints for status in statuses.values() if status is not None]
         if is_checking := any(report.is_checking for report in reports):
@@ -192,6 +199,7 @@ class ClusterOperations:
             unreachable=self._unreachable(statuses),
             losses=domains.losses(voters, down),
             is_checking_constraints=is_checking,
+            standby=standby,
             recommendations=tuple(upgrade.recommendations(topology, filter(None, map(standing.report, nodes)))),
         )
 
@@ -273,7 +281,7 @@ class ClusterOperations:
                 if force
                 else "still votes there, or no leader responded; wait, or use force=true if it is gone for good"
             )
-            raise ThemisServerError(ErrorCode.NODE_IN_USE, f"{_format_groups(needed, 'group')}: {node_id} {reason}")
+            raise ThemisServerError(ErrorCode.NODE_IN_USE, f"{format_groups(needed, 'group')}: {node_id} {reason}")
         topology = await self._changes.change(removed)
         self._calls.forget(node.node_id for node in topology.nodes)
         return topology
@@ -281,6 +289,12 @@ class ClusterOperations:
     async def set_replicas(self, replicas: int) -> Topology:
         """Set the replication factor: the number of voters per shard."""
         return await self._changes.change(lambda topology: transitions.set_replicas(topology, replicas))
+
+    async def set_primary(self, datacenter: str) -> Topology:
+        """Make a datacenter the primary, and the others standby sites; the voters move in the background."""
+        standing = self._standing
+        down = {node.node_id for node in standing.topology.nodes if standing.health(node.node_id).health == "down"}
+        return await self._changes.change(lambda topology: sites.set_primary(topology, datacenter, down))
 
     async def finalize_upgrade(self) -> Topology:
         """Enable the features of the release that all nodes run, which rules out a rollback."""
@@ -523,68 +537,6 @@ def _group(topology: Topology, shard_id: str) -> tuple[int, tuple[ReplicaPlaceme
 
 def _shard_not_found(shard_id: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.SHARD_NOT_FOUND, f"there is no shard {shard_id!r}")
-
-
-def _findings(
-    topology: Topology,
-    metadata: MetadataState,
-    nodes: Mapping[str, NodeHealth],
-    unresponsive: Sequence[str],
-    shards: Mapping[str, Health],
-    unsettled: Sequence[str],
-    lagging: Sequence[str],
-) -> Iterable[str]:
-    """Yield the problems that need an operator's attention, most severe first."""
-    down = [shard_id for shard_id, health in shards.items() if health == "down"]
-    if down:
-        yield f"{_format_groups(down, 'shard')} without a leader: writes wait, reads from other replicas continue"
-    if metadata.unwritable_reason is not None:
-        yield f"the metadata cannot be changed: {metadata.unwritable_reason}"
-    for severity in ("down", "degraded"):
-        for node_id, state in nodes.items():
-            if state.health == severity:
-                yield f"node {node_id} is {severity}: {'; '.join(state.reasons) or 'no reason reported'}"
-    for node_id in unresponsive:
-        yield f"node {node_id} does not answer: it is stopped, stuck or cut off"
-    staying = [node.node_id for node in topology.nodes if node.kind == "data" and node.state != "leaving"]
-    eligible = len(set(map(machine_of, staying)))
-    if eligible < topology.voters_expected:
-        unit = "node" if eligible == len(staying) else "machine"
-        count = f"{eligible} {unit}{'' if eligible == 1 else 's'}"
-        yield f"the replication factor is {topology.replicas}, but only {count} can hold a replica: add {unit}s"
-    under_replicated = [
-        shard.shard_id for shard in topology.shards if len(shard.voters) < min(eligible, topology.replicas)
-    ]
-    single_copy = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 < topology.voters_expected]
-    if single_copy:
-        yield f"{_format_groups(single_copy, 'shard')} with a single copy: one disk failure loses the data"
-    if under_replicated and under_replicated != single_copy:
-        yield f"{_format_groups(under_replicated, 'shard')} with fewer replicas than the replication factor"
-    if unsettled:
-        yield f"{_format_groups(unsettled, 'group')} with replica moves in progress"
-    if lagging:
-        groups = _format_groups(lagging, "group")
-        yield f"{groups} with a voter that is far behind: stop no other node until it has caught up"
-
-
-def _spread_findings(topology: Topology, domains: FailureDomains, voters: Mapping[str, frozenset[str]]) -> list[str]:
-    """Report the groups that survive less than the nodes allow. Having too few racks is a choice, not a problem."""
-    if len({node.version for node in topology.nodes}) > 1:
-        return []  # an older coordinator may not move them, and scripts wait for a clean status between restarts
-    best = {size: domains.best_survival(size) for size in set(map(len, voters.values()))}
-    exposed = [name for name, held in voters.items() if domains.survival(held) < best[len(held)]]
-    if not exposed:
-        return []
-    return [
-        f"{_format_groups(exposed, 'group')} with too many voters in one rack or datacenter to survive its loss: "
-        "they are spread out while all nodes are healthy"
-    ]
-
-
-def _format_groups(shard_ids: Iterable[str], kind: str) -> str:
-    names = list(shard_ids)
-    shown = ", ".join(names[:5]) + (", ..." if len(names) > 5 else "")
-    return f"{len(names)} {kind}{'' if len(names) == 1 else 's'} ({shown})"
 
 
 def _is_sole_voter(node: Node, group: int, statuses: Iterable[NodeStatus | None]) -> bool:

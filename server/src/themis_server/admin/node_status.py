@@ -29,6 +29,8 @@ METRICS: Final = "node.metrics"
 
 TRANSFER_WAIT_S: Final = 5.0
 """How long to wait for the new leader; Raft itself aborts the transfer after an election timeout."""
+STANDBY_LAG_MAX_S: Final = 10.0
+"""A standby that lags more needs an operator's attention."""
 _POLL_S: Final = 0.01
 
 T = TypeVar("T")
@@ -64,6 +66,15 @@ class MetadataSeen(msgspec.Struct, frozen=True):
         return HighWaterMark(self.revision, self.last_change, self.marker)
 
 
+class StandbyLag(msgspec.Struct, frozen=True):
+    """How far a standby node is behind the primary site."""
+
+    seconds: float | None
+    """It has every write that was acknowledged this long ago; None if it lacks some data, or cannot tell."""
+    current: tuple[int, ...]
+    """The groups that lag about that much or less, including those of shards that own no keys yet."""
+
+
 class NodeStatus(msgspec.Struct, frozen=True):
     """The status that a node reports about itself.
 
@@ -75,6 +86,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
         groups: Its replicas of the requested groups.
         metadata_seen: Its high-water mark of an external metadata store.
         constraints: The state of the constraints, if it has survived a recovery from quorum loss.
+        standby: Its lag, if it is a standby node.
     """
 
     node_id: str
@@ -84,6 +96,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
     groups: tuple[GroupStatus, ...] = ()
     metadata_seen: MetadataSeen = MetadataSeen()
     constraints: ConstraintReport = ConstraintReport()
+    standby: StandbyLag | None = None
 
     def by_group(self) -> dict[int, GroupStatus]:
         """Return the replicas by their groups."""
@@ -186,6 +199,7 @@ class StatusService:
         self._started_s = clock.monotonic_s()
         self.constraints: Callable[[], ConstraintReport] = ConstraintReport
         """Set once the gateway exists."""
+        self.standby: Callable[[], StandbyLag | None] = lambda: None
 
     def handlers(self, metrics: Callable[[], Awaitable[bytes]]) -> dict[str, Handler]:
         """Return the peer methods; `metrics` returns the dashboard metrics as JSON."""
@@ -212,6 +226,7 @@ class StatusService:
             groups=tuple(replica for replica in replicas if groups is None or replica.group in groups),
             metadata_seen=self._metadata_seen(),
             constraints=self.constraints(),
+            standby=self.standby(),
         )
 
     async def transfer(self, request: TransferRequest) -> TransferReply:

@@ -32,7 +32,7 @@ from themis_server.api.request import Request
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
-from themis_server.errors import ThemisServerError, data_damaged, not_ready
+from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology import TopologyView
@@ -93,6 +93,7 @@ class Edge:
         self._server: Server | None = None
         self.refusal: str | None = None
         """While set, why this node answers nothing but the `exempt` operations."""
+        self.refusal_code = ErrorCode.NOT_READY
         self.exempt = PROBES
         self.in_flight = 0
         self.job_requests = 0
@@ -203,7 +204,7 @@ class Edge:
                 operation, handler, metrics, defaults = route
                 metrics.begin()
                 if self.refusal is not None and operation.operation_id not in self.exempt:
-                    raise not_ready(self.refusal)
+                    raise ThemisServerError(self.refusal_code, self.refusal, retry_after_s=1)
                 if ANY_MEDIA_TYPE in operation.request_media_types:
                     self._cors.check_write(request, takes_any_type=True)
                 call = Call(

@@ -15,6 +15,7 @@ from themis_server.cli import (
     health,
     metadata,
     printing,
+    promote,
     recover,
     reset_admin,
     start,
@@ -235,6 +236,17 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     )
     _add_key_flag(command)
     command.set_defaults(verb=recover.apply)
+
+    summary = "make the site of a running standby node the primary, after the primary site is lost; safe to rerun"
+    command = actions.add_parser("promote", help=summary, description=summary, allow_abbrev=False)
+    command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
+    command.add_argument(
+        "--yes-data-may-be-lost",
+        dest="confirmed",
+        action="store_true",
+        help="promote the site; otherwise only show what may be lost",
+    )
+    command.set_defaults(verb=promote.run)
 
 
 def _add_key_flag(command: argparse.ArgumentParser) -> None:

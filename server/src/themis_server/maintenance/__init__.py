@@ -12,4 +12,5 @@ Must not know: HTTP, query plans.
     min_version             the version below which no replica serves reads
     expiry                  the deletes of TTL indexes
     constraint_recovery     rebuilds constraints after the loss of a shard
+    partial_transactions    finds the transactions that a promoted standby has only some parts of
 """

@@ -20,6 +20,7 @@ from typing import Final, Literal, TypeAlias, TypeVar
 import msgspec
 from msgspec.structs import replace
 
+from themis_server.metadata import sites
 from themis_server.metadata.topology import ReplicaPlacement, Shard, Topology
 from themis_server.statemachine.meta import GROUP
 
@@ -186,13 +187,16 @@ def decode(data: bytes, kind: type[_Document], source: str) -> _Document:
     return document
 
 
-def make_plan(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collection[str] = ()) -> Plan:
+def make_plan(
+    surveys: Sequence[Survey], lost: Collection[str], accept_empty: Collection[str] = (), *, primary: str = ""
+) -> Plan:
     """Plan the recovery of every group.
 
     Args:
         surveys: One for each survivor.
         lost: The nodes whose data directories are permanently lost.
         accept_empty: The shards that may restart without data because no survivor has a copy.
+        primary: The standby site that takes over if the primary is lost; by default, that with the most survivors.
 
     Raises:
         RecoveryRefused: the surveys contradict each other or `lost`, a group has no copy, or no recovery is needed.
@@ -211,6 +215,8 @@ def make_plan(surveys: Sequence[Survey], lost: Collection[str], accept_empty: Co
         base = max((survey.topology for survey in surveys), key=lambda topology: topology.epoch)
     lost = _without_successors(base, surveys, lost, metadata_lost=metadata_lost)
     _check_members(base, surveys, lost, metadata_lost=metadata_lost)
+    if metadata_lost and sites.is_primary_lost(base, lost):
+        base = sites.with_primary(base, primary or _largest_standby_site(base, lost))
 
     planner = _Planner(base, surveys)
     if metadata is not None:
@@ -444,6 +450,11 @@ def _check_members(base: Topology, surveys: Sequence[Survey], lost: Collection[s
         )
 
 
+def _largest_standby_site(base: Topology, lost: Collection[str]) -> str:
+    survivors = Counter(node.datacenter for node in base.nodes if node.is_standby and node.node_id not in lost)
+    return max(sorted(survivors), key=survivors.__getitem__, default=base.primary)
+
+
 def _recovered_topology(
     base: Topology, surveys: Sequence[Survey], lost: Collection[str], groups: Iterable[GroupPlan]
 ) -> Topology:
@@ -452,12 +463,18 @@ def _recovered_topology(
     by_number = {plan.group: plan for plan in groups}
     survivors = [node for node in base.nodes if node.node_id not in lost]
 
+    data_nodes = {node.node_id for node in survivors if node.kind == "data"}
+
     def shard(known: Shard) -> Shard:
-        placements = _recovered_replicas(known.replicas, lost, by_number[known.group])
+        # A promoted standby node can become a voter only of a shard that it has no learner of.
+        replicas = [
+            replica for replica in known.replicas if replica.role == "voter" or replica.node_id not in data_nodes
+        ]
+        placements = _recovered_replicas(replicas, lost, by_number[known.group])
         return (
             known
             if placements == known.replicas
-            else replace(known, replicas=placements, since=epoch, before=(), replacing="")
+            else replace(known, replicas=placements, since=epoch, before=(), replacing="", founder="")
         )
 
     metadata = by_number[GROUP].node

@@ -49,6 +49,8 @@ class Node(msgspec.Struct, frozen=True):
     peer: str = ""
     instance: str = ""
     kind: NodeKind = "data"
+    is_standby: bool = False
+    """Whether it is a read replica only because it is outside the primary datacenter (see `sites`)."""
 
 
 class ReplicaPlacement(msgspec.Struct, frozen=True):
@@ -163,6 +165,8 @@ class Topology(msgspec.Struct, frozen=True):
     """
     shard_weights: tuple[tuple[int, int], ...] = ()
     """Groups with their relative load at the last overload, by which leaders are spread; others weigh 1."""
+    primary: str = ""
+    """The only datacenter that holds voters (see `sites`); empty if all may."""
 
     @property
     def is_standalone(self) -> bool:

@@ -33,6 +33,7 @@ def admit(topology: Topology, node: Node) -> Topology:
             was removed earlier; version_unsupported if its release is too far from the cluster's; bad_request if its
             peer address is invalid.
     """
+    node = with_site_role(node, topology.primary)
     _check_address(node)
     _check_release(node, releases.skew_error(topology.release, topology.release, node.version))
     if node.instance and node.instance in topology.removed:
@@ -70,6 +71,7 @@ def enter(topology: Topology, node: Node) -> Topology:
     known = _node(topology, node.node_id)
     if known.instance and known.instance != node.instance:
         raise duplicate_node(node.node_id)
+    node = with_site_role(node, topology.primary)
     return _with_node(topology, replace(node, state="leaving" if known.state == "leaving" else "up"))
 
 
@@ -240,6 +242,14 @@ def together(topology: Topology, transitions: Iterable[Callable[[Topology], Topo
 def may_hold_voters(node: Node) -> bool:
     """Return whether the topology allows new voters on a node."""
     return node.kind == "data" and node.state == "up"
+
+
+def with_site_role(node: Node, primary: str) -> Node:
+    """Return a node's entry in a cluster with this primary datacenter, outside which a data node is a standby node."""
+    if node.kind != "data" and not node.is_standby:
+        return node
+    is_standby = primary not in ("", node.datacenter)
+    return replace(node, kind="read_replica" if is_standby else "data", is_standby=is_standby)
 
 
 def duplicate_node(node_id: str) -> ThemisServerError:

@@ -31,6 +31,8 @@ not depend on how they work.
     reload               configuration reload on SIGHUP
     encryption           unlocks an encrypted data directory, or converts a plaintext one
     rollback_checkpoint  a copy of a single node's data from before an upgrade
+    site                 with a standby site: primary_guard, standby_lag, promotion, promotion_restart, promotion_report
+    refusals             which requests a node that must not serve still answers
     recovery, writeback  offline disaster recovery
 """
 

@@ -17,7 +17,7 @@ from themis_server import __version__
 from themis_server.admin.cluster import ClusterOperations
 from themis_server.admin.join_tokens import JoinTokens
 from themis_server.admission.probes import LoopProbe
-from themis_server.api.edge import PROBES, Edge
+from themis_server.api.edge import Edge
 from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError, disk_full, not_ready, shutting_down
@@ -53,20 +53,23 @@ from themis_server.node.health import HealthMonitor
 from themis_server.node.history_file import HistoryFile
 from themis_server.node.join import build_join_service, receive_metadata
 from themis_server.node.leaders import LeaderTracker
+from themis_server.node.local_host import local_host
 from themis_server.node.maintenance import ShardMaintenance
 from themis_server.node.membership import MembershipMonitor
 from themis_server.node.metadata_service import MetadataService, NodeCallbacks
 from themis_server.node.peer_port import AddressBook, PeerAuthorizer, PeerPort, bind
 from themis_server.node.preflight import check_start
+from themis_server.node.promotion_restart import finish_promotion
+from themis_server.node.refusals import update_refusal
 from themis_server.node.reload import reload_config
 from themis_server.node.repair import RepairComponents
 from themis_server.node.replica_manager import GroupFactory, ReplicaManager
 from themis_server.node.replication import ReplicationService
 from themis_server.node.reporter import NodeReporter
-from themis_server.node.request_limits import command_bytes_max, dispatch_limits
+from themis_server.node.request_limits import dispatch_limits
 from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
 from themis_server.node.services import Components, build_services, client_tls
-from themis_server.node.snapshot_views import snapshot_views
+from themis_server.node.site import SiteComponents
 from themis_server.node.storage_jobs import storage_jobs
 from themis_server.node.stores import open_stores
 from themis_server.node.tasks import cancel_all, run_forever
@@ -79,7 +82,6 @@ from themis_server.observability.monitors import Monitors
 from themis_server.replication.log import Log
 from themis_server.security.default_tls import with_defaults
 from themis_server.shard import rules, service
-from themis_server.shard.local import LocalHost
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import UnreadableEntry
@@ -120,6 +122,7 @@ class Node:
     async def start(self) -> None:
         """Recover what is on disk and serve; raises `StartRefusedError` with a message for the operator."""
         client_tls(self.config.http)  # fail early on unusable TLS files
+        await finish_promotion(self.config)
         listener = bind(self.config.http.host, self.config.http.port)
         try:
             self._bound_host, self.port = listener.getsockname()[:2]
@@ -134,8 +137,10 @@ class Node:
             except ThemisServerError as error:
                 raise StartRefusedError(f"the node's metadata cannot be used: {error.detail}") from error
             self._split_brain = await self._membership.await_former_peers()
+            await self.site.guard.check()
             self._edge = self._serve()
-            self._update_refusal(self._edge)
+            self.site.guard.on_checked = self._update_refusal
+            self._update_refusal()
             await self._first_start.secure(self._catalog, self._admin, is_alone=len(self._view.current.nodes) == 1)
             self._spawn("admin-reset", run_forever("admin-reset", self._admin.run))
             await self._wait_for_scopes()
@@ -262,19 +267,11 @@ class Node:
     async def _enter_cluster(self, listener: socket.socket) -> None:
         """Create the cluster components, join the cluster if this node is new, and start following the metadata."""
         config, clock, thread = self.config, self._clock, self._replication.thread
-        identity = self._stores.identity
+        stores, identity, metrics = self._stores, self._stores.identity, self._instruments
         self._view = TopologyView(
             self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
         )
-        views = snapshot_views(self._replicas, self._stores.state, self._replication.pending, self._instruments)
-        host = LocalHost(
-            self._replicas,
-            self._view,
-            clock,
-            views,
-            command_bytes_max=command_bytes_max(config),
-            idempotency_retention_ms=config.idempotency.retention_ms,
-        )
+        host = local_host(config, clock, self._view, self._replicas, stores.state, self._replication.pending, metrics)
         self._news = RoutingChanges()
         self._leaders = LeaderTracker(thread)
         calls = self._port.calls if self._port else None
@@ -301,21 +298,13 @@ class Node:
             auto_create_namespaces=config.catalog.auto_create_namespaces,
             auto_create_collections=config.catalog.auto_create_collections,
         )
-        self._repair = RepairComponents(
-            config, clock, self._instruments, self._stores, self._replication, routing, self._node_calls
-        )
+        self._repair = RepairComponents(config, clock, metrics, stores, self._replication, routing, self._node_calls)
         self._health = HealthMonitor(
             config.node.id, self._stores.space, self._observer, thread, self._repair.service.problem
         )
         self._replica_manager = ReplicaManager(thread, self._groups, config.node.id, self._replication.serve_replicas)
         self._reporter = NodeReporter(
-            config,
-            self._stores,
-            self._replication,
-            self._replica_manager,
-            self._health,
-            self._group_stats,
-            self._repair,
+            config, stores, self._replication, self._replica_manager, self._health, self._group_stats, self._repair
         )
         self._metadata = MetadataService(
             config,
@@ -348,6 +337,10 @@ class Node:
             is_empty=lambda: not self._catalog.by_id,
         )
         self._status = self._reporter.status_service(self._view, clock, self._etcd)
+        self.site = SiteComponents(
+            stores, self._replication, self._view, self._catalog, self._metadata_group, self._node_calls, clock, metrics
+        )
+        self._status.standby = self.site.meter.lag
         self._replication.serve_replicas()
         self._replication.topology = lambda: self._view.current
         if self._port is not None:
@@ -362,6 +355,7 @@ class Node:
                 config, self._port.calls, self._authorizer, seed, self._external, self._unready, is_new=self._is_new
             )
             self._port.handlers |= {**service.handlers(host), **self._metadata.handlers, **self._enrollment.handlers}
+            self._port.handlers |= self.site.handlers
             if self._replication.snapshots is not None:
                 self._port.handlers |= self._replication.snapshots.handlers()
                 self._port.handlers |= {**self._repair.handlers, **self._replication.ingestion.handlers()}
@@ -491,6 +485,7 @@ class Node:
         )
         local_jobs = storage_jobs(self._stores, self._catalog, storage, self._clock, self._replication.thread, services)
         jobs = {**upgrade_gate.gated(self._view, maintenance.tasks()), **local_jobs, **services.jobs}
+        jobs |= self.site.tasks
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
         if self._etcd is not None:
             jobs |= self._etcd.tasks(lambda: self._metadata.is_controller)
@@ -531,11 +526,12 @@ class Node:
         return topology_entry(self.config, self._me, endpoint=self.endpoint, peer=peer, instance=instance)
 
     def _unready(self) -> str | None:
-        return self._why_not_ready or self._split_brain or upgrade_gate.reason(self._view.current)
+        why = self._why_not_ready or self._split_brain or upgrade_gate.reason(self._view.current)
+        return why or (None if (refusal := self.site.guard.refusal()) is None else refusal.detail)
 
-    def _update_refusal(self, edge: Edge) -> None:
-        edge.refusal = self._split_brain or upgrade_gate.reason(self._view.current)
-        edge.exempt = PROBES if self._split_brain else upgrade_gate.OPERATIONS
+    def _update_refusal(self) -> None:
+        assert self._edge is not None
+        update_refusal(self._edge, self._view.current, self._split_brain, self.site.guard.refusal())
 
     def _report(self) -> NodeReport:
         """Return this node's current report."""
@@ -588,9 +584,8 @@ class Node:
             _log.error("node.dismissed", why=why)
             self._why_not_ready = why
             self.removed.set()
-        assert self._edge is not None
         self._split_brain = self._membership.split_brain_reason()
-        self._update_refusal(self._edge)
+        self._update_refusal()
         self._instruments.ready.set(0 if self._unready() or self._repair.why_not_ready() else 1)
 
     def _spawn(self, name: str, work: object) -> None:

@@ -82,7 +82,7 @@ class MembershipMonitor:
         if any(counter.refused_by_peers.get("removed_node") for counter in self._counters):
             return (
                 f"node {self._node_id!r} was removed from the cluster, and its data directory cannot rejoin: "
-                "to use the machine again, start the node on an empty directory, with a join token"
+                "to use the machine again, start the node on an empty directory, with cluster.join and a join token"
             )
         excluded: ThemisServerError | None = self._topology_manager.excluded
         return None if excluded is None else excluded.detail

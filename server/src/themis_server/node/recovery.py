@@ -11,6 +11,7 @@ After a crash at any point the node is either unchanged or accepts only the same
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from functools import partial
@@ -34,6 +35,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.offline import LogClosure
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.recover import recover
+from themis_server.security.private_files import sync_directory
 from themis_server.statemachine import meta, version
 from themis_server.statemachine.command import (
     LeaseEnd,
@@ -48,15 +50,17 @@ from themis_server.storage.binding import Binding
 from themis_server.storage.databases import Databases, dry_run, open_databases
 from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
+from themis_server.storage.promotion_files import PromotionFiles
 from themis_server.storage.rocks import RocksEngine
 
 _NO_KEY: Final = Encryption()
 _APPLIED: Final = "recovered"
+_DERIVED_FOLDERS: Final = ("columns", "vectors", "words")
 
 Output = Callable[[str], None]
 
 
-class _OpenDirectory(NamedTuple):
+class OpenDirectory(NamedTuple):
     """The locked data directory of a stopped node."""
 
     identity: Identity
@@ -65,6 +69,7 @@ class _OpenDirectory(NamedTuple):
 
     @property
     def raft_id(self) -> int:
+        """The node's Raft id."""
         return self.identity.raft_id
 
 
@@ -79,7 +84,7 @@ def survey(path: Path, encryption: Encryption = _NO_KEY) -> Survey:
         pending_plan = opened.log.get(keys.RECOVERY_KEY)
         if pending_plan is not None:
             raise RecoveryRefused(f"plan {pending_plan.decode()} is being applied to {path}: apply it again to resume")
-        return _survey_directory(opened)
+        return survey_directory(opened)
 
 
 def apply(path: Path, plan: Plan, output: Output, encryption: Encryption = _NO_KEY) -> None:
@@ -101,20 +106,51 @@ def apply(path: Path, plan: Plan, output: Output, encryption: Encryption = _NO_K
             opened = _recovered(identity, databases)
             if not _has_begun(opened, plan):
                 if DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
+                    end_promotion(path)
                     output(f"Plan {plan.plan_id} was applied to {node_id} before: there is nothing to do.")
                     return
                 _check(opened, plan)
         local_groups = [group for group in plan.groups if node_id in (group.node, *group.discarded)]
         with closing(open_databases(path, binding)) as databases:
             _apply(_recovered(identity, databases), plan, local_groups)
+        end_promotion(path)
         for group in local_groups:
             output(f"{group.name}: {_describe_result(group, node_id)}")
         output(f"Plan {plan.plan_id} is applied to {node_id}. Start it when it is applied to every survivor.")
 
 
-def _recovered(identity: Identity, databases: Databases) -> _OpenDirectory:
+@contextmanager
+def open_directory(path: Path, encryption: Encryption) -> Iterator[OpenDirectory]:
+    """Lock and open the data directory of a stopped node; raises `RecoveryRefused`."""
+    with _lock_directory(path, encryption) as (identity, binding), closing(open_databases(path, binding)) as databases:
+        yield _recovered(identity, databases)
+
+
+def apply_promotion(path: Path, opened: OpenDirectory, plan: Plan, *, discards_all: bool) -> None:
+    """Apply the plan of a promotion, which has kept the node from running since it was made. Idempotent.
+
+    With `discards_all`, the node first loses all replicas and the files derived from them. They were not surveyed, and
+    may be ahead of the copies that the plan continues with.
+    """
+    if not _has_begun(opened, plan) and DiskMetadataCache(opened.state).load(_APPLIED) == plan.plan_id.encode():
+        return
+    if discards_all:
+        for group in Log(opened.log).groups():
+            _destroy(opened, group)
+        for folder in [path / name for name in _DERIVED_FOLDERS if (path / name).exists()]:
+            shutil.rmtree(folder)
+    _apply(opened, plan, [group for group in plan.groups if group.node == opened.identity.node_id])
+
+
+def end_promotion(path: Path) -> None:
+    """Durably end a node's part in a promotion, if it has one. A plan that an operator applies replaces it."""
+    PromotionFiles(path).pending.unlink(missing_ok=True)
+    sync_directory(path)
+
+
+def _recovered(identity: Identity, databases: Databases) -> OpenDirectory:
     recover(*databases)
-    return _OpenDirectory(identity, *databases)
+    return OpenDirectory(identity, *databases)
 
 
 @contextmanager
@@ -131,7 +167,8 @@ def _lock_directory(path: Path, encryption: Encryption) -> Iterator[tuple[Identi
         raise RecoveryRefused(str(error)) from error
 
 
-def _survey_directory(opened: _OpenDirectory) -> Survey:
+def survey_directory(opened: OpenDirectory) -> Survey:
+    """Survey an open directory; raises `RecoveryRefused`."""
     known = Fence(DiskMetadataCache(opened.state)).seen
     copies = []
     for group in Log(opened.log).groups():
@@ -154,7 +191,7 @@ def _survey_directory(opened: _OpenDirectory) -> Survey:
     )
 
 
-def _has_begun(opened: _OpenDirectory, plan: Plan) -> bool:
+def _has_begun(opened: OpenDirectory, plan: Plan) -> bool:
     pending_plan = opened.log.get(keys.RECOVERY_KEY)
     if pending_plan is not None and pending_plan != plan.plan_id.encode():
         raise RecoveryRefused(
@@ -164,9 +201,9 @@ def _has_begun(opened: _OpenDirectory, plan: Plan) -> bool:
     return pending_plan is not None
 
 
-def _check(opened: _OpenDirectory, plan: Plan) -> None:
+def _check(opened: OpenDirectory, plan: Plan) -> None:
     identity = opened.identity
-    found = _survey_directory(opened)
+    found = survey_directory(opened)
     if found.topology.cluster != plan.cluster:
         raise RecoveryRefused(
             f"the plan is for cluster {plan.cluster}, but {identity.node_id} belongs to {found.topology.cluster}"
@@ -183,7 +220,7 @@ def _check(opened: _OpenDirectory, plan: Plan) -> None:
         )
 
 
-def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) -> None:
+def _apply(opened: OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) -> None:
     log, state, me = opened.log, opened.state, opened.raft_id
     begun = Overlay(log)
     begun.put(keys.RECOVERY_KEY, plan.plan_id.encode())
@@ -200,10 +237,7 @@ def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) ->
             offline.end_log(ended, ending, me)
             continue
         if group.group in local:
-            recovered = Log(log).recover(group.group)
-            assert recovered is not None
-            for _ in destroy(log, state, group.group, recovered.hard_state):
-                pass
+            _destroy(opened, group.group)
         if group.node == opened.identity.node_id:
             offline.begin_empty(ended, group.group, group.term, me)
 
@@ -215,6 +249,11 @@ def _apply(opened: _OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) ->
     ended.delete(keys.RECOVERY_KEY)
     log.write(ended)
     log.sync()
+
+
+def _destroy(opened: OpenDirectory, group: int) -> None:
+    for _ in destroy(opened.log, opened.state, group, Log(opened.log).hard_state(group)):
+        pass
 
 
 def _closing_entry(at_end: Reader, group: int, topology: Topology | None) -> bytes:

@@ -58,6 +58,7 @@ class ClusterInstruments:
         self.groups_at_risk: Final = gauge(cluster_definitions.GROUPS_AT_RISK).labels()
         self.groups_lost_with_domain: Final = gauge(cluster_definitions.GROUPS_LOST_WITH_DOMAIN)
         self.groups_without_majority: Final = gauge(cluster_definitions.GROUPS_WITHOUT_MAJORITY).labels()
+        self.standby_lag_seconds: Final = gauge(cluster_definitions.STANDBY_LAG_SECONDS).labels()
         self.coordinator: Final = gauge(cluster_definitions.COORDINATOR).labels()
         self.metadata_refused: Final = gauge(cluster_definitions.METADATA_REFUSED).labels()
         self.certificate_expires: Final = gauge(cluster_definitions.CERTIFICATE_EXPIRES)

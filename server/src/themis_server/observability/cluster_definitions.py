@@ -208,6 +208,12 @@ GROUPS_LOST_WITH_DOMAIN: Final = MetricSpec(
     "already, once the moves in progress are done. `level` is datacenter or rack; a rack is named DATACENTER/RACK.",
     ("level", "domain"),
 )
+STANDBY_LAG_SECONDS: Final = MetricSpec(
+    "themis_standby_lag_seconds",
+    Kind.GAUGE,
+    "A standby node has every write that was acknowledged this long ago; +Inf while it lacks a shard, or has not "
+    "reached the primary site since it started. 0 on other nodes.",
+)
 COORDINATOR: Final = MetricSpec(
     "themis_coordinator", Kind.GAUGE, "1 on the one node that runs the placement controller, otherwise 0."
 )

@@ -65,7 +65,7 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
     replica, hard_state = _force_committed(log, group, me, _machine(group, overlay))
     applied = replica.machine.state.applied_index or replica.start.index
     configurations = [_configuration(replica)]
-    for entry in _entries(replica):
+    for entry in _committed(replica.raft):
         _, changed = replica.apply([entry], overlay)
         if (needed := replica.needed) is not None:
             if not _has_run(state, needed.ticket):
@@ -86,6 +86,26 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
         unusable=replica.last_logged - last_index,
     )
     return copy, overlay
+
+
+def payloads(log: Engine, group: int, me: int, last_index: int) -> list[bytes]:
+    """Return the payloads of the entries that a group's log still has, applied or not, up to `last_index`."""
+    recovered = Log(log).recover(group)
+    if recovered is None:
+        raise CorruptionError(f"there is no log of group {group}")
+    start, timing = recovered.start, RaftTiming()
+    raft = themis_native.Group(
+        node_id=me,
+        election_ticks=timing.election_ticks,
+        heartbeat_ticks=timing.heartbeat_ticks,
+        conf_state=sole_membership(me),
+        hard_state=(recovered.hard_state.term, 0, last_index),
+        snapshot_index=start.index,
+        snapshot_term=start.term,
+        applied=start.index,
+        entries=recovered.entries,
+    )
+    return [data for _, _, kind, data in _committed(raft) if kind == themis_native.NORMAL and data]
 
 
 def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: Callable[[Reader], bytes]) -> None:
@@ -109,7 +129,7 @@ def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: 
                 f"the log of group {ending.group} ends at entry {last_index}, not {ending.last_index}"
             )
         overlay, pending = Overlay(state), 0
-        for entry in _entries(replica):
+        for entry in _committed(replica.raft):
             if entry[0] > last_index:
                 break
             replica.apply([entry], overlay)
@@ -186,11 +206,11 @@ def _force_committed(log: Engine, group: int, me: int, machine: Machine) -> tupl
     return Group(group, me, (), machine, committed, RaftTiming()), hard_state
 
 
-def _entries(replica: Group) -> Iterator[tuple[int, int, int, bytes]]:
+def _committed(raft: themis_native.Group) -> Iterator[tuple[int, int, int, bytes]]:
     """Yield the unapplied entries. Each must be applied before the next is requested."""
-    while replica.raft.has_ready():
-        ready = replica.raft.ready()
-        advanced = replica.raft.advance()
+    while raft.has_ready():
+        ready = raft.ready()
+        advanced = raft.advance()
         yield from ready.committed
         yield from advanced.committed
 

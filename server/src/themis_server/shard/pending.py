@@ -97,6 +97,8 @@ class PendingRequests:
         self.hold = WriteHold(loop)
         """Defers the proposals of shards while a snapshot is captured."""
         self.write_rejection: Callable[[], ThemisServerError | None] = lambda: None
+        self.shard_rejection: Callable[[], ThemisServerError | None] = lambda: None
+        """Like `write_rejection`, but the metadata can still be changed."""
         self.is_disk_exhausted: Callable[[], bool] = lambda: False
 
     @property
@@ -119,6 +121,8 @@ class PendingRequests:
         if rejection is not None and not (
             rejection.code == ErrorCode.DISK_FULL and may_use_reserve(command, is_exhausted=self.is_disk_exhausted())
         ):
+            raise rejection
+        if group != METADATA_GROUP and (rejection := self.shard_rejection()) is not None:
             raise rejection
         size = len(command)
         usage = self._usage(group)

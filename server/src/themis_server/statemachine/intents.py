@@ -185,6 +185,13 @@ def load_record(reader: Reader | Overlay, shard: int, transaction: bytes) -> Tra
     return None if stored is None else _decode_record(stored)
 
 
+def load_records(reader: Reader, shard: int) -> Iterator[tuple[bytes, TransactionRecord]]:
+    """Yield the transactions that a shard has a record of, with the records."""
+    start, end = keys.transaction_records_range(shard)
+    for key, stored in reader.scan(start, end):
+        yield key[len(start) :], _decode_record(stored)
+
+
 def is_committed(reader: Reader, home: int, transaction: bytes, shard: int, version: int) -> bool:
     """Whether the home shard has a commit record that covers an intent."""
     record = load_record(reader, home, transaction)

@@ -349,6 +349,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "adminResumeRebalance": _fixed(error="rebalance_conflict"),
     "adminCancelRebalance": _fixed(error="rebalance_conflict"),
     "adminRollBackRebalance": _fixed({}, "rebalance_conflict"),
+    "adminSetPrimary": _fixed({"datacenter": ""}),
     "adminSetReplicas": _fixed({"replicas": 3}),
     "adminRotateKey": _fixed({"kind": "master"}),
     "adminRequestBackup": _fixed(error="backup_not_configured"),

@@ -198,6 +198,7 @@ ADDITIONS: Final = {
     ],
     "0.7": [
         "adminFinalizeUpgrade",
+        "adminSetPrimary",
         "checkSchema/primary_key_index",
         "commitSchemaChange",
         "createDownsamplingRule",

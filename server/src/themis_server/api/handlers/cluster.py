@@ -32,6 +32,7 @@ _encode = msgspec.json.Encoder().encode
 _transfer = msgspec.json.Decoder(models.LeaderTransfer)
 _replacement = msgspec.json.Decoder(models.ReplicaReplacement)
 _replicas = msgspec.json.Decoder(models.ReplicasTarget)
+_primary = msgspec.json.Decoder(models.PrimaryTarget)
 _token = msgspec.json.Decoder(models.JoinTokenCreate)
 
 
@@ -62,6 +63,7 @@ class ClusterHandlers:
             "adminTransferLeader": self.transfer_leader,
             "adminReplaceReplica": self.replace_replica,
             "adminSetReplicas": self.set_replicas,
+            "adminSetPrimary": self.set_primary,
             "adminFinalizeUpgrade": self.finalize_upgrade,
             "adminJoinTokens": self.join_tokens,
             "adminCreateJoinToken": self.create_join_token,
@@ -106,6 +108,14 @@ class ClusterHandlers:
                 for domain, groups in state.losses.items()
             ],
             recommendations=list(state.recommendations) or None,
+            primary=topology.primary or None,
+            standby_sites=[
+                models.StandbySite(
+                    datacenter=site.datacenter, nodes=site.nodes, complete=site.is_complete, lag_s=site.lag_s
+                )
+                for site in state.standby
+            ]
+            or None,
         )
         return Response(200, _encode(body))
 
@@ -200,6 +210,13 @@ class ClusterHandlers:
         body = decode_body(_replicas, await call.body(), strict=self._strict_json)
         topology = await self._operations.set_replicas(body.replicas)
         return Response(200, _encode(models.ReplicasSet(replicas=topology.replicas, epoch=topology.epoch)))
+
+    async def set_primary(self, call: Call) -> Response:
+        """Choose the primary datacenter."""
+        call.query()
+        body = decode_body(_primary, await call.body(), strict=self._strict_json)
+        topology = await self._operations.set_primary(body.datacenter)
+        return Response(200, _encode(models.PrimarySet(datacenter=topology.primary, epoch=topology.epoch)))
 
     # Join tokens
 

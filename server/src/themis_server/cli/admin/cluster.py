@@ -82,6 +82,9 @@ def status(client: Client, options: argparse.Namespace) -> int:
             lines.append(f"coordinator  {response['coordinator'] or '-'}")
         if not is_standalone:
             lines += survival_lines(response.get("failure_domains", ()))
+        if primary := response.get("primary"):
+            lines.append(f"primary   {primary}")
+            lines += map(_standby_line, response.get("standby_sites", ()))
         if empty := response.get("shards_without_keys"):
             lines.append(f"no keys   {', '.join(empty)}; to give them some: themis-admin rebalance")
         if response["unsettled"]:
@@ -97,6 +100,11 @@ def status(client: Client, options: argparse.Namespace) -> int:
 
     print_text(render(response, options.output, draw))
     return 1 if response["findings"] and not options.wait else 0
+
+
+def _standby_line(site: Mapping[str, Any]) -> str:
+    lag = f", {site['lag_s']:.1f} s behind" if "lag_s" in site else ""
+    return f"standby   {site['datacenter']}, {'complete' if site['complete'] else 'INCOMPLETE'}{lag}"
 
 
 def nodes(client: Client, options: argparse.Namespace) -> int:
@@ -182,6 +190,15 @@ def set_replicas(client: Client, options: argparse.Namespace) -> int:
     return _print_result(
         response, options, f"replication factor set to {response['replicas']} (epoch {response['epoch']})"
     )
+
+
+def set_primary(client: Client, options: argparse.Namespace) -> int:
+    """Choose the primary datacenter, or switch to a standby site."""
+    response = client.request("PUT", "/api/admin/primary", {"datacenter": options.datacenter or ""})
+    if datacenter := response["datacenter"]:
+        waiting.until_switched(client, options, datacenter)
+    text = f"the primary is {datacenter}" if datacenter else "all datacenters hold voters"
+    return _print_result(response, options, f"{text} (epoch {response['epoch']})")
 
 
 def finalize_upgrade(client: Client, options: argparse.Namespace) -> int:

@@ -139,6 +139,12 @@ def _parser() -> argparse.ArgumentParser:
     )
     command.add_argument("count", metavar="N", type=int, help="replicas per shard; an odd number is recommended")
 
+    summary = "keep all voters in one datacenter, and make the others standby sites; switches without losing a write"
+    command = _add_wait_flags(_add_api_command(commands, "set-primary", summary, cluster.set_primary))
+    choice = command.add_mutually_exclusive_group(required=True)
+    choice.add_argument("datacenter", metavar="DATACENTER", nargs="?", help="a value of node.datacenter")
+    choice.add_argument("--none", action="store_true", help="let all datacenters hold voters again")
+
     upgrade = commands.add_parser("upgrade", help="finalize an upgrade", allow_abbrev=False)
     summary = "enable the features of the release that all nodes run; this rules out a rollback"
     actions = upgrade.add_subparsers(metavar="COMMAND", required=True)

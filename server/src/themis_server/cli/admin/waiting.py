@@ -48,6 +48,20 @@ def until_replicated(client: Client, options: argparse.Namespace, count: int) ->
     poll(options, pending)
 
 
+def until_switched(client: Client, options: argparse.Namespace, datacenter: str) -> None:
+    """Wait until all voters are in a datacenter."""
+
+    def pending() -> str:
+        inside = {
+            node["node_id"] for node in client.get("/api/admin/nodes")["items"] if node["datacenter"] == datacenter
+        }
+        groups = [*client.get("/api/admin/shards")["items"], *_metadata(client)]
+        changing = sum(not group.get("settled") or not _voters(group) <= inside for group in groups)
+        return f"{changing} groups are still being changed" if changing else ""
+
+    poll(options, pending)
+
+
 def _eligible_nodes(client: Client) -> set[str]:
     """Return the nodes that can currently host new voters."""
     return {

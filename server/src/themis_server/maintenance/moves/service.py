@@ -97,6 +97,8 @@ class MoveService:
         """Called with the time for which each attempt at a cutover held back writes."""
         self.salvage: Callable[[Move, ReadView], Awaitable[None]] | None = None
         """See `salvage`. Without it, a move whose target has lost its copy does not end."""
+        self.is_standby_behind: Callable[[int], Awaitable[bool]] | None = None
+        """Tells whether a standby site lacks a group. Keys must not move there yet, or a promotion would lack them."""
 
     async def run(self) -> None:
         """Drive moves until canceled."""
@@ -232,6 +234,8 @@ class _Run:
     async def _send(self, effect: Send) -> MoveResult | None:
         service, (group, command, is_urgent) = self._service, effect
         if isinstance(command, Seal):
+            if service.is_standby_behind is not None and await service.is_standby_behind(self._move.target):
+                raise Interrupted(f"the standby site has not caught up with {shard_id(self._move.target)} yet")
             self._sealed_s = service.now_s()
         try:
             result = await service.shards.move(group, command, _URGENT_TIMEOUT_S if is_urgent else math.inf)

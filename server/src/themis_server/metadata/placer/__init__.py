@@ -6,6 +6,7 @@ shard has one change in progress at a time. Uses no clocks, sockets or stores; `
 
     plan: the entry point | cluster_state: the indexed input | draft: the changes collected so far
     replicas, balance: shard replicas | members: the metadata group | leaders: leadership transfers
+    primary: a switch of sites
 """
 
 from themis_server.metadata.placer.cluster_state import Observations, Settings

@@ -68,6 +68,7 @@ class ClusterState:
         self.leaders = self._leaders()
         self.load = Counter(replica.node_id for shard in topology.shards for replica in shard.replicas)
         self.targets = [node for node in topology.nodes if self.accepts_voters(node)]
+        self.standby = {node.node_id for node in topology.nodes if node.is_standby}
         self.domains = FailureDomains.of(topology)
         self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
         self.voters = {shard.group: shard.voters for shard in topology.shards}

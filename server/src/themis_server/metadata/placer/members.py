@@ -6,6 +6,7 @@ from typing import Final
 
 from themis_server.metadata.placer.cluster_state import ClusterState, voters_of
 from themis_server.metadata.placer.draft import Draft
+from themis_server.metadata.placer.primary import primary_voters
 from themis_server.metadata.topology import ReplicaPlacement
 from themis_server.statemachine.meta import GROUP
 
@@ -31,6 +32,9 @@ def plan_members(draft: Draft) -> None:
     if not current:
         return
     voters = [node_id for node_id in voters_of(current) if node_id in cluster.nodes]
+    if cluster.standby.intersection(voters):
+        _draft_voters(draft, current, primary_voters(cluster, voters, cluster.nodes, _odd(cluster.settings.voters_max)))
+        return
     any_down = not all(map(cluster.is_alive, voters))
     leaving = {node_id for node_id in voters if cluster.nodes[node_id].state == "leaving"}
     staying = [n for n in voters if not cluster.needs_replacement(n) and (any_down or n not in leaving)]
@@ -55,6 +59,11 @@ def plan_members(draft: Draft) -> None:
         chosen = _resize(cluster, kept(size), max(size, len(kept(size))))
     else:
         chosen = voters if cluster.should_wait(voters, best[size]) else best[size]
+    _draft_voters(draft, current, chosen)
+
+
+def _draft_voters(draft: Draft, current: tuple[ReplicaPlacement, ...], chosen: list[str]) -> None:
+    cluster, topology = draft.cluster, draft.cluster.topology
     replicas = tuple(
         ReplicaPlacement(node.node_id, "voter" if node.node_id in chosen else "learner") for node in topology.nodes
     )

@@ -10,6 +10,7 @@ from themis_server.metadata.placer.cluster_state import ClusterState, Observatio
 from themis_server.metadata.placer.draft import Draft
 from themis_server.metadata.placer.leaders import Transfer, plan_transfers
 from themis_server.metadata.placer.members import plan_members
+from themis_server.metadata.placer.primary import move_to_primary
 from themis_server.metadata.topology import Topology
 
 
@@ -40,6 +41,7 @@ def plan(topology: Topology, observed: Observations, now_s: float, settings: Set
     draft = Draft(cluster)
     replicas.cancel(draft)
     replicas.redirect(draft)
+    move_to_primary(draft)
     replicas.replace_absent(draft)
     replicas.grow(draft)
     replicas.drain(draft)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from themis_server.metadata.placer.cluster_state import voters_of
 from themis_server.metadata.placer.draft import Draft, with_replica_moved
+from themis_server.metadata.sites import holds_all_shards
 from themis_server.metadata.topology import ReplicaPlacement, Shard
 
 
@@ -147,20 +148,15 @@ def pin(draft: Draft) -> None:
 def read_replicas(draft: Draft) -> None:
     """Give every read-replica node a learner of every shard; remove learners from draining or unknown nodes."""
     cluster = draft.cluster
-    readers = {
-        node.node_id
-        for node in cluster.topology.nodes
-        if node.kind == "read_replica"
-        and node.state == "up"
-        and cluster.is_alive(node.node_id)
-        and not cluster.cannot_accept(node.node_id)
-    }
-    staying = {node.node_id for node in cluster.topology.nodes if node.kind == "read_replica" and node.state == "up"}
+    staying = {node.node_id for node in cluster.topology.nodes if holds_all_shards(node)}
+    readers = {node_id for node_id in staying if cluster.is_alive(node_id) and not cluster.cannot_accept(node_id)}
     if not readers and not any(replica.role == "learner" for shard in draft.settled for replica in shard.replicas):
         return
     for shard in draft.settled:
         if draft.growth <= 0:
             return
+        if shard.voters & cluster.standby:  # its learners in the primary datacenter are about to vote
+            continue
         retained = tuple(replica for replica in shard.replicas if replica.role == "voter" or replica.node_id in staying)
         missing = sorted(readers - {replica.node_id for replica in retained})
         placements = (*retained, *(ReplicaPlacement(node_id, "learner") for node_id in missing))

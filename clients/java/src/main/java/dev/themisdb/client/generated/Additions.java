@@ -196,6 +196,7 @@ public final class Additions {
           Map.entry("vectorSearch/array_matching", "0.6"),
           Map.entry("writeDocuments/array_matching", "0.6"),
           Map.entry("adminFinalizeUpgrade", "0.7"),
+          Map.entry("adminSetPrimary", "0.7"),
           Map.entry("checkSchema/primary_key_index", "0.7"),
           Map.entry("commitSchemaChange", "0.7"),
           Map.entry("createDownsamplingRule", "0.7"),

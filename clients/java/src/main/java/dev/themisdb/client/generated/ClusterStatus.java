@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *     finalizing an upgrade; missing if nothing; null if absent
  * @param failureDomains what the loss of each datacenter and each rack with data nodes would stop;
  *     missing before 0.7; null if absent
+ * @param primary the only datacenter that holds voters; missing if all may; null if absent
+ * @param standbySites the other datacenters with data nodes; missing if there is no primary, or
+ *     none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -55,7 +58,9 @@ public record ClusterStatus(
     @JsonProperty("shards_without_keys") @Nullable List<String> shardsWithoutKeys,
     @JsonProperty("checking_constraints") @Nullable Boolean checkingConstraints,
     @Nullable List<String> recommendations,
-    @JsonProperty("failure_domains") @Nullable List<FailureDomain> failureDomains) {
+    @JsonProperty("failure_domains") @Nullable List<FailureDomain> failureDomains,
+    @Nullable String primary,
+    @JsonProperty("standby_sites") @Nullable List<StandbySite> standbySites) {
   /**
    * Validates required fields and copies lists.
    *
@@ -83,6 +88,9 @@ public record ClusterStatus(
    *     finalizing an upgrade; missing if nothing; null if absent
    * @param failureDomains what the loss of each datacenter and each rack with data nodes would
    *     stop; missing before 0.7; null if absent
+   * @param primary the only datacenter that holds voters; missing if all may; null if absent
+   * @param standbySites the other datacenters with data nodes; missing if there is no primary, or
+   *     none; null if absent
    */
   public ClusterStatus {
     Objects.requireNonNull(cluster, "cluster");
@@ -97,6 +105,7 @@ public record ClusterStatus(
     shardsWithoutKeys = shardsWithoutKeys == null ? null : List.copyOf(shardsWithoutKeys);
     recommendations = recommendations == null ? null : List.copyOf(recommendations);
     failureDomains = failureDomains == null ? null : List.copyOf(failureDomains);
+    standbySites = standbySites == null ? null : List.copyOf(standbySites);
   }
 
   /**
@@ -142,6 +151,8 @@ public record ClusterStatus(
         findings,
         null,
         unreachable,
+        null,
+        null,
         null,
         null,
         null,
@@ -195,6 +206,8 @@ public record ClusterStatus(
         null,
         unreachable,
         shardsWithoutKeys,
+        null,
+        null,
         null,
         null,
         null);
@@ -254,6 +267,8 @@ public record ClusterStatus(
         unreachable,
         shardsWithoutKeys,
         checkingConstraints,
+        null,
+        null,
         null,
         null);
   }

@@ -2109,6 +2109,20 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Choose the primary datacenter. */
+  ADMIN_SET_PRIMARY(
+      "adminSetPrimary",
+      "PUT",
+      "/api/admin/primary",
+      List.of(),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
   /** Finalize an upgrade. */
   ADMIN_FINALIZE_UPGRADE(
       "adminFinalizeUpgrade",

@@ -1,0 +1,67 @@
+"""How complete and current the standby sites are, from what their nodes report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import NamedTuple
+
+from themis_server.admin.node_status import (
+    STANDBY_LAG_MAX_S,
+    STATUS,
+    NodeStatus,
+    decode_status,
+    encode_status_request,
+)
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.metadata import sites
+from themis_server.metadata.failure_domains import voters_by_group
+from themis_server.metadata.topology import Topology, TopologyView
+
+
+class StandbySite(NamedTuple):
+    """A standby site."""
+
+    datacenter: str
+    nodes: int
+    is_complete: bool
+    """Whether it could be promoted now: a majority answers, and one of them has a copy of all data."""
+    lag_s: float | None
+    """That of its most current node; None if none is known to have a copy of all data."""
+
+
+def standby_sites(topology: Topology, statuses: Mapping[str, NodeStatus | None]) -> list[StandbySite]:
+    """Return the standby sites, in the order of their names."""
+    found = []
+    for datacenter, nodes in sorted(sites.standby_sites(topology).items()):
+        answers = {node.node_id: status for node in nodes if (status := statuses.get(node.node_id)) is not None}
+        lags = [status.standby.seconds for status in answers.values() if status.standby is not None]
+        lag_s = min((seconds for seconds in lags if seconds is not None), default=None)
+        found.append(
+            StandbySite(datacenter, len(nodes), lag_s is not None and sites.may_promote(nodes, answers), lag_s)
+        )
+    return found
+
+
+def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iterator[str]:
+    """Yield what would make a promotion fail or lose much."""
+    outside = {node.node_id for node in topology.nodes if node.is_standby}
+    if outside and (count := sum(bool(voters & outside) for voters in voters_by_group(topology).values())):
+        yield f"the switch to {topology.primary} is under way: {count} groups still have voters at another site"
+    for site in standby:
+        if site.lag_s is None:
+            yield f"the standby {site.datacenter} is incomplete: none of its nodes is known to have all shards"
+        elif not site.is_complete:
+            yield f"the standby {site.datacenter} cannot be promoted: that needs a majority of its nodes"
+        elif site.lag_s > STANDBY_LAG_MAX_S:
+            yield f"the standby {site.datacenter} lags by {site.lag_s:.0f} s: a promotion would lose those writes"
+
+
+async def is_standby_behind(view: TopologyView, calls: NodeCalls, group: int) -> bool:
+    """Return whether a standby node that is current otherwise lacks a group, and no other of its site has it."""
+    for nodes in sites.standby_sites(view.current).values():
+        answers = await calls.read_each(nodes, STATUS, encode_status_request(()), decode_status)
+        lags = [status.standby for status in answers.values() if status is not None and status.standby is not None]
+        current = [lag for lag in lags if lag.seconds is not None and lag.seconds <= STANDBY_LAG_MAX_S]
+        if current and not any(group in lag.current for lag in current):
+            return True
+    return False

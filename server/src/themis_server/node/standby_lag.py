@@ -1,0 +1,61 @@
+"""Measures how far a standby node is behind the primary site, by read barriers on all its replicas."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from themis_server.admin.node_status import StandbyLag
+from themis_server.clock import Clock
+from themis_server.metadata import sites
+from themis_server.metadata.topology import TopologyView
+from themis_server.observability.cluster import ClusterInstruments
+from themis_server.replication.views import GroupView
+from themis_server.statemachine import meta
+
+_BARRIER_EVERY_S: Final = 0.2
+_SKEW_S: Final = 1.0
+
+
+@dataclass
+class StandbyLagMeter:
+    """Does nothing on other nodes. Event loop only."""
+
+    node_id: str
+    topology: TopologyView
+    clock: Clock
+    views: Callable[[], Mapping[int, GroupView]]
+    refresh: Callable[[], None]
+    """Starts a read barrier on every local replica."""
+    instruments: ClusterInstruments
+
+    async def run(self) -> None:
+        """Run the barriers and export the lag, until canceled."""
+        while True:
+            if (lag := self.lag()) is None:
+                self.instruments.standby_lag_seconds.set(0)
+                await self.topology.newer(self.topology.epoch)
+            else:
+                self.instruments.standby_lag_seconds.set(math.inf if lag.seconds is None else lag.seconds)
+                self.refresh()
+                await asyncio.sleep(_BARRIER_EVERY_S)
+
+    def lag(self) -> StandbyLag | None:
+        """Return the lag; None unless this is a standby node that should hold all shards."""
+        topology = self.topology.current
+        node = topology.node(self.node_id)
+        if node is None or not node.is_standby or not sites.holds_all_shards(node):
+            return None
+        ages, owners = self.ages_s(), topology.owners
+        needed = [meta.GROUP, *(shard.group for shard in topology.shards if shard.shard_id in owners)]
+        oldest_s = max(ages.get(group, math.inf) for group in needed)
+        current = tuple(group for group, age_s in ages.items() if age_s <= oldest_s + _SKEW_S)
+        return StandbyLag(None if oldest_s == math.inf else round(oldest_s, 3), current)
+
+    def ages_s(self) -> dict[int, float]:
+        """Return how long ago each replica last had all acknowledged writes, if it has since the node started."""
+        now_s, views = self.clock.monotonic_s(), list(self.views().values())
+        return {view.group: max(now_s - view.fresh_at_s, 0) for view in views if view.fresh_at_s > -math.inf}
