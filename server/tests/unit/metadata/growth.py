@@ -74,7 +74,7 @@ class Growth(World):
             self._move()
             self.consider()
 
-    def rest(self, minutes_max: int = 5000) -> None:
+    def rest(self, minutes_max: int = 1000) -> None:
         """Let time pass until nothing has moved for ten minutes."""
         for _ in range(minutes_max // 10):
             before = self.topology.epoch, self.transferred
@@ -107,7 +107,7 @@ class Growth(World):
             self.begin(decision.job)
             self.started.append(decision.job)
         elif overload is not None:
-            self.topology = policy.weigh_shards(self.topology, overload)
+            self.topology = policy.weigh_shards(self.topology, seen, overload)
 
     def _is_ready(self, shard: Shard) -> bool:
         return set(self.real.get(shard.group, ())) == set(shard.replicas)

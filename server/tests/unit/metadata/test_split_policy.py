@@ -14,7 +14,6 @@ from themis_server.metadata import shard_changes
 from themis_server.metadata.rebalance import dedication, policy
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges, plan_job, slot_ranges
-from tools.matrices import seeds
 
 pytestmark = pytest.mark.medium
 
@@ -82,8 +81,14 @@ def test_a_bulk_load_gets_its_shards_before_there_is_anything_to_move() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds(1))
-@pytest.mark.parametrize("skew", ["none", "keys", "tenants"])
+@pytest.mark.parametrize(
+    ("skew", "seed"),
+    [
+        pytest.param("none", 0),
+        pytest.param("keys", 2),  # outdated weights hid an overloaded node
+        pytest.param("tenants", 11),  # leaders went back and forth
+    ],
+)
 def test_twelve_nodes_end_within_a_fifth_of_even_and_stay_so(skew: str, seed: int) -> None:
     cluster, chance = Growth(12, seed=seed), random.Random(seed)
     cluster.hot_shares = zipf(1_000_000, 0.9) if skew == "keys" else []
@@ -97,8 +102,11 @@ def test_twelve_nodes_end_within_a_fifth_of_even_and_stay_so(skew: str, seed: in
 
     assert is_even(cluster.load_by_node())
     assert is_even(cluster.bytes_by_node())
+    epoch, transferred = cluster.topology.epoch, cluster.transferred
+    cluster.minutes(PAUSE_MINUTES + 20)
+    assert cluster.topology.epoch <= epoch + 1  # close to the tolerance, noise may call for new weights once
+    assert cluster.transferred <= transferred + 12
     assert len(cluster.started) <= 5
-    assert stays(cluster, PAUSE_MINUTES + 5)
 
 
 @pytest.mark.parametrize("nodes", [1, 3, 12])

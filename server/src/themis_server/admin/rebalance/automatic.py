@@ -96,8 +96,8 @@ class AutomaticRebalancer:
         self._timers.note_overload(overload, self._clock.monotonic_s())
         if await self._start(seen) is None and overload is not None:
             topology = self._health.topology
-            if policy.weigh_shards(topology, overload) is not topology:
-                await self._records.change(lambda latest, job: (policy.weigh_shards(latest, overload), job))
+            if policy.weigh_shards(topology, seen, overload) is not topology:
+                await self._records.change(lambda latest, job: (policy.weigh_shards(latest, seen, overload), job))
 
     async def _start(self, seen: Observation, incoming_bytes: int = 0) -> Job | None:
         decide = partial(self._decide, self._health.topology.tokens_since, seen, incoming_bytes)

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from themis_server.metadata.placer.cluster_state import ClusterState
 from themis_server.metadata.topology import NodeReport, Shard
 
-_CHAIN_FROM: Final = 1.1
+_CHAIN_FROM: Final = 1.05
 """The multiple of the mean from which a node is worth several transfers."""
 
 
@@ -42,6 +42,8 @@ def plan_transfers(cluster: ClusterState) -> tuple[Transfer, ...]:
     suggested: list[Transfer] = []
     movable = _pin_leaders(cluster, movable, led, suggested)
     _drain_leaders(cluster, movable, led, suggested)
+    if cluster.topology.shard_weights and any(one.group not in cluster.leaders for one in cluster.topology.shards):
+        return tuple(suggested)  # its new leader would seem to have room, and transfers would never end
     movable = [(shard, report) for shard, report in movable if not shard.retired]
     _balance_leaders(cluster, movable, led, suggested)
     if cluster.topology.shard_weights and not suggested:

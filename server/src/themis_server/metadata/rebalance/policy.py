@@ -36,8 +36,9 @@ _GAIN_MIN: Final = 0.1
 """By how much of the mean a plan must change an uneven shard."""
 _PRIOR_KEYS_PER_S: Final = 10
 """Stands for the work that is not counted by key, such as scans and points."""
-_NODE_WEIGHT: Final = 40
-_WEIGHT_NOISE: Final = 2
+_NODE_WEIGHT: Final = 100
+"""What the shards of a node with the mean load weigh."""
+_WEIGHT_TOLERANCE: Final = 0.08
 
 
 class Settings(NamedTuple):
@@ -128,14 +129,20 @@ def find_overload(settings: Settings, topology: Topology, seen: Observation) -> 
     return Overload(busiest, by_node[busiest] / total, cpu, loads)
 
 
-def weigh_shards(topology: Topology, overload: Overload) -> Topology:
-    """Store the loads by which the placer spreads leaders, unless the stored ones are close to them."""
-    nodes, stored = data_nodes(topology), dict(topology.shard_weights)
-    unit = sum(overload.loads.values()) / nodes / _NODE_WEIGHT
-    weights = {group: max(round(load / unit), 1) for group, load in overload.loads.items()}
-    if len(weights) == 1 or all(abs(stored.get(group, 1) - one) <= _WEIGHT_NOISE for group, one in weights.items()):
+def weigh_shards(topology: Topology, seen: Observation, overload: Overload) -> Topology:
+    """Store the loads by which the placer spreads leaders, unless the stored ones describe every node well enough."""
+
+    def by_node(weights: Mapping[int, float]) -> list[float]:
+        mean = sum(weights.values()) / len(seen.nodes)
+        return [sum([weights.get(group, 0) for group in node.led]) / mean for node in seen.nodes.values()]
+
+    stored = dict.fromkeys(overload.loads, 1) | dict(topology.shard_weights)
+    pairs = zip(by_node(stored), by_node(overload.loads), strict=True)
+    if all(abs(assumed - real) <= _WEIGHT_TOLERANCE * max(real, 1) for assumed, real in pairs):
         return topology
-    return replace(topology, epoch=topology.epoch + 1, shard_weights=tuple(weights.items()))
+    unit = sum(overload.loads.values()) / len(seen.nodes) / _NODE_WEIGHT
+    weights = tuple([(group, max(round(load / unit), 1)) for group, load in overload.loads.items()])
+    return replace(topology, epoch=topology.epoch + 1, shard_weights=weights)
 
 
 def decide(
