@@ -10,6 +10,7 @@ import pytest
 
 from themis_server.config import Config, ConfigError, load, load_with_origins, render_toml
 from themis_server.config.memory import SHARES, machine_memory_bytes
+from themis_server.portability import cpu_limit
 
 MIB, GIB = 1 << 20, 1 << 30
 
@@ -85,3 +86,12 @@ def test_a_subtree_may_be_mounted_anywhere(tmp_path: Path, groups: str, kind: st
         (tmp_path / path).write_text(f"{text}\n")
 
     assert machine_memory_bytes(tmp_path) == 1200
+
+
+@pytest.mark.parametrize(("quota", "cores"), [("50000 100000", 0.5), ("max 100000", float("inf"))])
+def test_the_cpu_limit_of_an_ancestor_counts(tmp_path: Path, quota: str, cores: float) -> None:
+    for name, text in {"proc/self/cgroup": "0::/pod/node", "sys/fs/cgroup/pod/cpu.max": quota}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+
+    assert cpu_limit(tmp_path) == cores

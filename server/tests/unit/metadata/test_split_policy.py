@@ -102,10 +102,9 @@ def test_twelve_nodes_end_within_a_fifth_of_even_and_stay_so(skew: str, seed: in
 
     assert is_even(cluster.load_by_node())
     assert is_even(cluster.bytes_by_node())
-    epoch, transferred = cluster.topology.epoch, cluster.transferred
-    cluster.minutes(PAUSE_MINUTES + 20)
-    assert cluster.topology.epoch <= epoch + 1  # close to the tolerance, noise may call for new weights once
-    assert cluster.transferred <= transferred + 12
+    cluster.minutes(PAUSE_MINUTES)  # close to the tolerance, noise may call for the last doubling
+    cluster.rest()
+    assert stays(cluster, PAUSE_MINUTES + 5)
     assert len(cluster.started) <= 5
 
 
