@@ -111,7 +111,8 @@ def main(arguments: Sequence[str]) -> int:
     load = load._replace(
         requests=requests, rounds=options.rounds or load.rounds, clients=options.clients or load.clients
     )
-    transactions = [name for name in _TPCC if re.search(options.only, name)]
+    forms_of = {name: [form for form in Form if re.search(options.only, f"{name}, {form}")] for name in _TPCC}
+    transactions = {name: forms for name, forms in forms_of.items() if forms}
     if not requests and not transactions:
         parser.error(f"no request matches {options.only!r}; see benchmarks/application/")
     release = previous.prepare()
@@ -134,8 +135,8 @@ def main(arguments: Sequence[str]) -> int:
                     end="\n\n",
                     flush=True,
                 )
-            for name in transactions:
-                print(report.table(head, list(_transactions(name, load, both))), end="\n\n", flush=True)
+            for name, forms in transactions.items():
+                print(report.table(head, list(_transactions(name, forms, load, both))), end="\n\n", flush=True)
     return 0
 
 
@@ -194,7 +195,7 @@ def _application(load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     yield "geometric mean", "", "", number(statistics.geometric_mean(ratios)), ""
 
 
-def _transactions(name: str, load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
+def _transactions(name: str, forms: Sequence[Form], load: Load, both: Sequence[Cluster]) -> Iterator[Row]:
     ours, theirs = [
         ThemisSystem(one.nodes[0].endpoint, one.pids, _TPCC[name], load.scale, tpcc.CLIENTS) for one in both
     ]
@@ -202,11 +203,11 @@ def _transactions(name: str, load: Load, both: Sequence[Cluster]) -> Iterator[Ro
     ours.load(tables)
     theirs.load(tables)
     sides = list(zip(map(Meter, both), (ours, theirs), strict=True))
-    contenders = [meter.contender(partial(system.run, form, count), count) for form in Form for meter, system in sides]
+    contenders = [meter.contender(partial(system.run, form, count), count) for form in forms for meter, system in sides]
     taken = iter(rounds.alternate(load.effort, contenders))
     if violations := ours.violations():
         raise servers.ServerError(f"the data is inconsistent: {'; '.join(violations)}")
-    for form in Form:
+    for form in forms:
         yield ratio_row(f"{name}, {form}", next(taken), next(taken))
 
 
