@@ -32,6 +32,7 @@ _BATCH: Final = 500
 
 
 class _Round(NamedTuple):
+    lost: int
     lost_s: float
     writable_s: float
 
@@ -40,8 +41,10 @@ def run(bench: Bench) -> list[Figure]:
     """Cut off three primary nodes under load, kill them, and promote three standby nodes."""
     rounds = []
     for number in range(bench.effort.rounds):
-        rounds.append(_lose_site(bench.scratch / str(number)))
-        bench.say(f"lost {rounds[-1].lost_s:.3f} s of writes; writable after {rounds[-1].writable_s:.1f} s")
+        rounds.append(last := _lose_site(bench.scratch / str(number)))
+        bench.say(
+            f"lost {last.lost} writes, {last.lost_s:.3f} s before the cut; writable after {last.writable_s:.1f} s"
+        )
     return [
         _figure("standby: writes lost with the primary site", [one.lost_s for one in rounds], 1),
         _figure("standby: writable after the promotion command", [one.writable_s for one in rounds], 30),
@@ -85,7 +88,8 @@ def _lose_site(directory: Path) -> _Round:
             raise servers.ServerError(done.stderr)
         db.batch_put("document", "writes", {str(uuid4()): {} for _ in range(100)}).raise_for_errors()  # in all shards
         writable_s = time.monotonic() - began_s
-        return _Round(max(cut_s - min(_lost(db, acknowledged_s), default=cut_s), 0), writable_s)
+        lost_s = _lost(db, acknowledged_s)
+        return _Round(len(lost_s), max(cut_s - min(lost_s, default=cut_s), 0), writable_s)
 
 
 def _write_until_cut(primary: list[NodeState], links: list[LinkProxy]) -> tuple[dict[str, float], float]:

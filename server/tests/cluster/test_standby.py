@@ -195,7 +195,7 @@ def rejoin(cluster: Cluster, old: Sequence[NodeState], through: NodeState) -> li
 
 
 @pytest.mark.core
-def test_a_promotion_lists_every_partial_transaction_and_the_old_site_returns_as_a_standby(tmp_path: Path) -> None:
+def test_a_promotion_lists_every_partial_transaction(tmp_path: Path) -> None:
     with ExitStack() as stack:
         link = Link()
         stack.callback(link.close)
@@ -233,14 +233,10 @@ def test_a_promotion_lists_every_partial_transaction_and_the_old_site_returns_as
             db.next_value("invoice")
         bank.transfer()
 
-        dismissed(east[:1])
-        rejoin(cluster, east[:1], west)
-        assert "standby   east, complete" in play("themis-admin status --wait", west)
-
 
 @pytest.mark.full
-def test_a_switch_there_and_back_loses_nothing_and_new_shards_reach_the_standby(tmp_path: Path) -> None:
-    with Cluster.formed(tmp_path / "cluster", shards=4, settings=_EAST) as cluster:
+def test_switches_lose_nothing_new_shards_reach_the_standby_and_a_lost_site_returns_as_one(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", shards=4, settings=_EAST, defaults="0.7") as cluster:
         east = list(cluster.nodes)
         play("themis-admin set-primary east", east[0])
         west = add_site(cluster.state, "west", ["node-4", "node-5", "node-6"], east[0])
@@ -266,8 +262,9 @@ def test_a_switch_there_and_back_loses_nothing_and_new_shards_reach_the_standby(
             process.wait_ready(west[0])
             play("themis-admin status --wait", west[0])
             bank.check_whole()
-            dismissed([west[2]])
-            rejoined = add_site(cluster.state, "east", ["node-7"], west[0])
+            dismissed([west[2], *east])
+            rejoined = rejoin(cluster, east[:1], west[0])
+            assert "standby   east, complete" in play("themis-admin status --wait", west[0])
             assert cluster.admin("set-replicas", "2", "--wait").returncode == 0
             assert list(voters(cluster, rejoined[0]).values()) == [{"node-4", "node-5"}] * 5
             bank.transfer()
