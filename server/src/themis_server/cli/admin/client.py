@@ -1,4 +1,4 @@
-"""A small HTTP client for the admin API that uses the first reachable endpoint."""
+"""A small HTTP client for the admin API that uses the first endpoint that serves."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ __all__ = ["AdminError", "Client", "NotFoundError", "ResponseError", "TlsFiles",
 
 _OK: Final = range(200, 300)
 _STREAM_TIMEOUT_S: Final = 60.0
+_NOT_SERVING: Final = ("not_ready", "shutting_down")
 _UNKNOWN_AUTHORITY: Final = (7, 18, 19, 20, 21)
 """OpenSSL verification codes that mean the issuing CA is not trusted."""
 
@@ -99,14 +100,22 @@ class Client:
     def request(self, method: str, path: str, body: object = None) -> Any:
         """Send a request with a body of JSON or bytes, and return its JSON response.
 
-        The next endpoint is tried only if connecting failed, so a request is never sent twice.
+        The next endpoint is tried only if connecting failed or the node is not serving, so a request never runs twice.
 
         Raises:
             UnreachableError: no connection could be made, or the connected node did not respond.
             ResponseError: a node returned an error.
         """
-        with self._response(method, path, body, self._timeout_s) as (endpoint, response):
-            return _document(endpoint, response)
+        refused: list[SplitResult] = []
+        while True:
+            with self._response(method, path, body, self._timeout_s) as (endpoint, response):
+                try:
+                    return _document(endpoint, response)
+                except ResponseError as error:
+                    if error.code not in _NOT_SERVING or endpoint in refused or len(self._endpoints) == 1:
+                        raise
+            refused.append(endpoint)
+            self._endpoints = [*(other for other in self._endpoints if other != endpoint), endpoint]
 
     def download(self, path: str, bytes_max: int) -> bytes:
         """Return the first `bytes_max` bytes of a file. The node may be unverified, so its text is never shown."""

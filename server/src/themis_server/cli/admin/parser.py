@@ -200,7 +200,7 @@ def _add_api_command(
         command.set_defaults(endpoint=None)
     else:
         command.add_argument(
-            "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first reachable one is used"
+            "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first one that serves is used"
         )
     for flag, what in (
         ("ca", "CA of the nodes' HTTPS certificates"),
