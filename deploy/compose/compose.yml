@@ -1,7 +1,7 @@
 # Three nodes in containers on one machine, for evaluation. Tests run these commands and settings, but not in containers.
 #
 #   ./themis package server encryption python
-#   THEMIS_DEFAULTS=0.7 docker compose -f deploy/compose/compose.yml up --build
+#   docker compose -f deploy/compose/compose.yml up --build
 #   docker compose -f deploy/compose/compose.yml run --rm admin status
 #
 # The nodes serve HTTPS and require a client certificate. No port is published to the host.
@@ -22,8 +22,7 @@ x-tool: &tool
   healthcheck: {disable: true}
 
 x-settings: &settings
-  # Taken from the shell. The volumes keep the value of their first start.
-  THEMIS_DEFAULTS:
+  CONFIGURATION_DIRECTORY: /certs
   THEMIS_NODE_CLUSTER: compose
   THEMIS_NODE_DATA_DIR: /var/lib/themis/data
   THEMIS_CLUSTER_SEEDS: node-1:9080,node-2:9080,node-3:9080
@@ -36,6 +35,7 @@ x-settings: &settings
 
 services:
   # Creates the cluster secret, the CA, and certificates for the nodes and an administrator, unless they exist.
+  # Only a new cluster gets the recommended defaults, so that an upgrade changes no behavior.
   certs:
     <<: *tool
     user: root
@@ -45,6 +45,7 @@ services:
       - |
         test -f /certs/cluster-secret || themis-server keys new /certs/cluster-secret
         if ! test -f /certs/ca.pem; then
+          echo 'defaults = "0.7"' > /certs/themis.toml
           themis-admin certs ca --dir /certs --cluster compose
           for node in node-1 node-2 node-3; do themis-admin certs node $$node --dir /certs --host $$node --host localhost; done
           themis-admin certs client admin --dir /certs

@@ -152,7 +152,7 @@ def test_the_containers_are_given_settings_that_exist() -> None:
     known = {"THEMIS_" + name.replace(".", "_").upper() for name in SETTINGS}
     given = {name for service in compose["services"].values() for name in service.get("environment", ())}
 
-    assert given - {"THEMIS_ENDPOINT", "THEMIS_DEFAULTS"} <= known
+    assert given - {"THEMIS_ENDPOINT", "CONFIGURATION_DIRECTORY"} <= known
     assert {"THEMIS_NODE_ID", "THEMIS_PEER_TLS_CERT"} <= given
 
 

@@ -178,7 +178,6 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
     services: dict[str, Any] = yaml.safe_load((DEPLOY / "compose" / "compose.yml").read_text())["services"]
     node, made = services["node-1"], image()
     variables = assigned(made["ENV"]) | {name: str(value) for name, value in node["environment"].items()}
-    variables["THEMIS_DEFAULTS"] = "0.7"  # from the shell
     peer_port = ports.single()
     variables |= {"THEMIS_PEER_PORT": str(peer_port), "THEMIS_CLUSTER_SEEDS": f"127.0.0.1:{peer_port}"}
     variables |= {"THEMIS_PEER_HOST": "127.0.0.1", "THEMIS_HTTP_HOST": "127.0.0.1"}
@@ -203,6 +202,7 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
         well = place.run([*json.loads(made["HEALTHCHECK"].partition("CMD ")[2]), "--ready"])
 
     assert well.returncode == 0, well.stderr
+    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
     assert int(node["stop_grace_period"].removesuffix("s")) >= (
         float(variables["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) + AROUND_DRAINING_S
     )
