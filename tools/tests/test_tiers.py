@@ -51,4 +51,4 @@ def _runs_in_ci(path):
 def test_only_the_helm_chart_is_left_to_the_full_run():
     paths = (tree.SERVER / "tests/cluster").rglob("test_*.py")
 
-    assert [path.name for path in paths if path.parent.name != "chart" and not _runs_in_ci(path)] == []
+    assert [path.name for path in paths if path.name != "test_manifests.py" and not _runs_in_ci(path)] == []

@@ -17,7 +17,7 @@ import pytest
 import yaml
 
 from robustness.network import Network
-from server.tests.cluster.chart.programs import CHART, RELEASE, helm, program, render
+from server.tests.cluster.deploy.programs import CHART, RELEASE, helm, program, render
 from server.tests.process import wait_for
 from themis_server import __version__
 from themis_server.config import load
@@ -46,6 +46,11 @@ EVERY_OPTION = {
     "nodeSelector": {"disk": "ssd"},
     "tolerations": [{"key": "database", "operator": "Exists"}],
 }
+
+
+@pytest.fixture(scope="module")
+def downloads() -> None:
+    program("helm")
 
 
 @pytest.fixture
@@ -136,6 +141,30 @@ def test_the_api_server_accepts_an_install_and_an_upgrade(api: httpx.Client, tmp
     ]
     config = load(None, {one["name"]: one["value"] for one in given}, {})
     assert (config.memory.budget_bytes, config.catalog.auto_create_namespaces) == (1 << 32, False)
+
+
+def test_only_a_new_cluster_gets_the_recommended_defaults(api: httpx.Client, tmp_path: Path) -> None:
+    def defaults_after(verb: str, name: str, *flags: str) -> list[str]:
+        done = helm(tmp_path, {}, verb, name, CHART, *flags)
+        assert done.returncode == 0, done.stderr
+        pod = api.get(f"/apis/apps/v1/namespaces/shop/statefulsets/{name}").json()["spec"]["template"]["spec"]
+        return [one["value"] for one in pod["containers"][0]["env"] if one["name"] == "THEMIS_DEFAULTS"]
+
+    api.post("/api/v1/namespaces", json={"metadata": {"name": "shop"}}).raise_for_status()
+    assert defaults_after("install", "first") == ["0.7"]
+    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    for name in ("data-first-0", "data-old-0", "data-db-other-0"):
+        created = api.post(
+            "/api/v1/namespaces/shop/persistentvolumeclaims", json={"metadata": {"name": name}, "spec": claim}
+        )
+        assert created.is_success, created.text
+
+    assert defaults_after("upgrade", "first") == ["0.7"]
+    assert defaults_after("install", "db") == ["0.7"]
+    assert defaults_after("upgrade", "db", "--set-string", "defaults=0.6") == ["0.6"]
+    assert defaults_after("install", "old") == []  # on the volumes of an earlier release
+    assert defaults_after("upgrade", "old") == []
+    assert defaults_after("upgrade", "old", "--set", "defaults=0.7") == ["0.7"]
 
 
 @pytest.mark.parametrize(

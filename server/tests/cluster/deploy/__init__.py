@@ -1,0 +1,1 @@
+"""What `deploy/` supplies, run in containers: the systemd unit and the Helm chart."""
