@@ -174,6 +174,21 @@ def test_the_image_starts_without_any_settings_and_is_well(tmp_path: Path) -> No
     assert float(assigned(made["ENV"])["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) * 1.5 < 10  # what an engine waits
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="a process namespace needs root")
+def test_a_container_that_is_still_starting_stops_at_once(tmp_path: Path) -> None:
+    os.mkfifo(config := tmp_path / "themis.toml")
+    if subprocess.run(["unshare", "--pid", "--fork", "true"], check=False).returncode:
+        pytest.skip("process namespaces are not allowed here")
+    command = ["unshare", "--pid", "--kill-child", str(SERVER), "start", "--config", str(config)]
+
+    with subprocess.Popen(command, start_new_session=True, cwd=tmp_path) as container, config.open("w"):
+        os.killpg(container.pid, signal.SIGTERM)  # unshare itself ignores it
+        try:
+            assert container.wait(30) == 128 + signal.SIGTERM
+        finally:
+            container.kill()
+
+
 def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_made_for_it(tmp_path: Path) -> None:
     services: dict[str, Any] = yaml.safe_load((DEPLOY / "compose" / "compose.yml").read_text())["services"]
     node, made = services["node-1"], image()
