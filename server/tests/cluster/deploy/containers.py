@@ -24,12 +24,13 @@ import pytest
 from robustness.network import Network
 from robustness.undo import Action, Undo
 from server.tests.process import wait_for
+from themis_server import __version__
 from tools import previous, tree
 
 USER = 999
 PATH = "/opt/themis/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 AS_USER = ("setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups")
-CURRENT, PREVIOUS = "current", "previous"
+CURRENT, PREVIOUS = __version__, previous.known().version
 _PYTHON = Path(sys.executable).resolve()
 _PACKAGES = Path(sysconfig.get_path("purelib")).relative_to(sys.prefix)
 _PROGRAMS = {"themis-server": "themis_server.cli", "themis-admin": "themis_server.cli.admin", "themis": "themis.cli"}

@@ -27,7 +27,6 @@ from server.tests.cluster.deploy.unit import Unit
 from server.tests.encryption import need_extension
 from server.tests.process import wait_for
 from server.tests.unit.repair.tables import damage
-from themis_server import __version__
 from themis_server.security.certificates import make_ca
 from themis_server.security.master_keys import create_key_file
 from tools import previous
@@ -277,11 +276,15 @@ def test_a_lost_disk(cluster: Deployment) -> None:
     assert sum(cluster.count(node, "cluster.founded") for node in cluster.nodes) == 1
 
 
-def replace_disk(cluster: Deployment, node: str) -> None:
+def restart_empty(cluster: Deployment, node: str) -> None:
     waits = cluster.count(node, "node.waiting")
     cluster.lose_disk(node)
     cluster.start(node)
     wait_for(lambda: cluster.count(node, "node.waiting") > waits, "the empty node", WAIT_S, 1)
+
+
+def replace_disk(cluster: Deployment, node: str) -> None:
+    restart_empty(cluster, node)
     assert "exists already" in cluster.init()
     assert not cluster.ask("/health/ready", node).is_success
     cluster.follow("seeds.md", "themis-admin replace-node", node="db-2", replace={"db-1": node})
@@ -307,8 +310,7 @@ def test_changes_of_nodes_and_replicas(cluster: Deployment) -> None:
 def test_quorum_loss(cluster: Deployment) -> None:
     wait_for(lambda: cluster.ask("/health/ready?caught_up=true").is_success, "a load balancer's check", WAIT_S, 1)
     for node in cluster.nodes[1:]:
-        cluster.lose_disk(node)
-        cluster.start(node)
+        restart_empty(cluster, node)
     assert cluster.ask("/health/ready?caught_up=true").is_success
 
     with cluster.offline(*cluster.nodes):
@@ -352,10 +354,10 @@ def test_more_processes(installer: Installer) -> None:
 def test_upgrade_rollback_and_finalize(installer: Installer) -> None:
     cluster = installer.install({}, release=PREVIOUS)
     with cluster.writing():
-        for release, version in ((CURRENT, __version__), (PREVIOUS, previous.known().version), (CURRENT, __version__)):
+        for release in (CURRENT, PREVIOUS, CURRENT):
             cluster.release, cluster.settings = release, SMALL | (RECOMMENDED if release == CURRENT else {})
             cluster.roll_out()
-            assert releases(cluster) == {version}
+            assert releases(cluster) == {release}
         cluster.follow("upgrade.md", "themis-admin upgrade finalize")
         cluster.follow("audit.md", "themis-admin audit verify")
 
@@ -377,7 +379,7 @@ def test_a_single_node_returns_to_its_copies_and_is_encrypted(installer: Install
         cluster.follow("upgrade.md", "mv /var/lib/themis/data", "mv /var/lib/themis/upgraded")
         cluster.release = PREVIOUS
     assert_intact(cluster)
-    assert releases(cluster) == {previous.known().version}
+    assert releases(cluster) == {PREVIOUS}
 
     cluster.release = CURRENT
     cluster.roll_out()
