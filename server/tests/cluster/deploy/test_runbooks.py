@@ -35,7 +35,11 @@ pytestmark = pytest.mark.timeout(1800)
 
 NOT_RUNBOOKS = {"background-work", "configure", "logs", "monitoring", "overload", "queries", "sizing"}
 """Pages that describe behavior, or whose remedies are links to the runbooks."""
-PLAYED_OTHERWISE = {"kubernetes": "the class Chart", "migration": "test_migration.py, since it is for one shell"}
+PLAYED_OTHERWISE = {
+    "kubernetes": "the class Chart",
+    "migration": "test_migration.py, since it is for one shell",
+    "standby": "test_standby.py",
+}
 SMALL = {"shards.count": 2, "memory.budget_bytes": "1GiB", "backup.interval_s": 3600}
 RECOMMENDED = {"defaults": "0.7"}
 ORDERS = "FOR n IN 1..200 INSERT {_key: CONCAT('o', n), n} INTO orders"
