@@ -248,3 +248,21 @@ def test_an_older_server_gets_the_generators_that_it_has(copy: Copy, db: ThemisC
     left_out = {f"default of {column}" for column in ("t.id", "t.at", "t.text", "t.day", "t.here", "u.id")}
     assert omitted(copy(save(DEFAULTS))) == left_out | {"type of t.at", "type of t.day"}
     assert (db.get_schema("t").generated, db.next_value("t")) == ({"iso": "now"}, 10)
+
+
+@pytest.mark.medium
+def test_the_times_of_a_key_keep_their_spelling_and_compare_as_times(copy: Copy, db: ThemisClient) -> None:
+    assert "Note:" not in copy(
+        save("""CREATE TABLE ticks (at DATETIME PRIMARY KEY); CREATE TABLE events (id INTEGER PRIMARY KEY, at DATETIME);
+        INSERT INTO ticks VALUES ('2024-01-02 00:00:00'), ('2024-01-02 08:00:00.250000'), ('2024-01-03 00:00:00');
+        INSERT INTO events SELECT rowid, at FROM ticks""")
+    )
+    day = """FOR t IN ticks FILTER t.at >= DATE_ISO8601(2024, 1, 2) && t.at < DATE_ISO8601(2024, 1, 3)
+        SORT t.at RETURN t.at"""
+    assert db.query(day) == ["2024-01-02 00:00:00", "2024-01-02 08:00:00.250000"]
+    assert db.query("FOR e IN events FOR t IN ticks FILTER t.at == e.at SORT e.id RETURN e.id") == [1, 2, 3]
+
+    Path("more.json").write_text('{"id": 4, "at": "2024-1-4 10:00"}')
+    for _ in range(2):
+        copy("more.json", "-c", "events")
+    assert stored(db, "events")["4"]["at"] == "2024-01-04T10:00:00.000"

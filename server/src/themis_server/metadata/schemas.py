@@ -412,7 +412,9 @@ class Schema:
     def type_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
         """Return those of a document that was stored before an attribute got its SQL type."""
         return [
-            Violation(name, pointer_of([name]), KEYWORD, f"its type stores it as {value!r:.100}; write it again")
+            Violation(
+                name, pointer_of([name]), KEYWORD, f"it must be {value!r:.100}; first convert it with TO_SQL_TYPE"
+            )
             for name, value in cast_attributes(self.sql_types, parsed).items()
         ]
 

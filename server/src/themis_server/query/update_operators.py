@@ -5,7 +5,7 @@ Only the objects and arrays on a changed path are parsed. Everything else keeps 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from decimal import Decimal
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
@@ -23,6 +23,7 @@ from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeri
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.timestamps import split_instant
+from themis_server.schema.sql_types import cast_attributes
 from themis_server.storage import exact_json
 
 PATHS_MAX: Final = 1000
@@ -147,6 +148,19 @@ def with_array_matching(json: bytes, matching: ArrayMatching) -> bytes:
     return _encode({**operators, "pull": pulled})
 
 
+def with_cast_operands(changes: Sequence[FieldChange], sql_types: Mapping[str, str]) -> Sequence[FieldChange]:
+    """Give the operands of `min` and `max` the SQL types of their attributes."""
+
+    def cast(change: FieldChange) -> FieldChange:
+        name, *nested = change.path
+        if nested or name not in sql_types or change.operator not in ("min", "max"):
+            return change
+        casts = cast_attributes(sql_types, {name: exact_json.decode(change.operand)})
+        return change._replace(operand=_encode(casts[name])) if casts else change
+
+    return list(map(cast, changes)) if sql_types else changes
+
+
 def apply_changes(document: bytes | None, changes: Sequence[FieldChange]) -> bytes:
     """Return a changed document; for None, the one that an upsert creates. Raises `UpdateOperatorError`."""
     root = _decode_object(document or b"{}")
@@ -159,10 +173,11 @@ def apply_changes(document: bytes | None, changes: Sequence[FieldChange]) -> byt
     return _encode(root)
 
 
-def with_operators(document: dict[str, Any], operators: dict[str, Any]) -> dict[str, Any]:
+def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_types: Mapping[str, str]) -> dict[str, Any]:
     """Like `apply_changes`, for the values of an UPDATE with the option `operators`; raises `QueryError`."""
     try:
-        return exact_json.decode_object(apply_changes(_encode(document), parse_changes(_encode(operators))))
+        changes = with_cast_operands(parse_changes(_encode(operators)), sql_types)
+        return exact_json.decode_object(apply_changes(_encode(document), changes))
     except UpdateOperatorError as error:
         raise QueryError(Number.BAD_PARAMETER, str(error)) from None
 

@@ -15,8 +15,16 @@ pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("error::themis.QueryW
 
 SIGNS = {"==": "eq", "!=": "ne", "<": "lt", "<=": "le", ">": "gt", ">=": "ge"}
 FILTERS = {"==": "$eq", "!=": "$ne", "<": "$lt", "<=": "$lte", ">": "$gt", ">=": "$gte"}
-TYPES = {"day": "date", "local": "timestamp", "instant": "timestamptz", "took": "interval", "code": "char"}
+TYPES = {
+    "day": "date",
+    "local": "timestamp",
+    "instant": "timestamptz",
+    "spaced": "datetime",
+    "took": "interval",
+    "code": "char",
+}
 SCHEMA = {"properties": {name: {"x-themis-type": sql_type} for name, sql_type in TYPES.items()}}
+TEMPORAL = ("day", "local", "instant", "spaced")
 START = datetime(2024, 1, 31, tzinfo=UTC)
 TIMES = [START + timedelta(hours=12 * n) for n in range(8)]
 
@@ -33,13 +41,14 @@ def value_of(name, n):
 
 def row(n):
     """Each row has other spellings."""
-    times = {name: (some := spellings(value_of(name, n)))[n % len(some)] for name in ("day", "local", "instant")}
+    times = {name: (some := spellings(value_of(name, n)))[n % len(some)] for name in TEMPORAL}
     return {"n": n, **times, "took": f"PT{n * 30}M", "code": "ab"[n % 2] + " " * n}
 
 
 def stored(n):
     local = TIMES[n].replace(tzinfo=None).isoformat(timespec="milliseconds")
-    return {"n": n, "day": local[:10], "local": local, "instant": f"{local}Z", "took": n * 1800, "code": "ab"[n % 2]}
+    times = {"day": local[:10], "local": local, "instant": f"{local}Z", "spaced": local[:19].replace("T", " ")}
+    return {"n": n, **times, "took": n * 1800, "code": "ab"[n % 2]}
 
 
 @pytest.fixture
@@ -48,7 +57,7 @@ def db(cluster):
         for name in ("scanned", "indexed"):
             db.admin.create_collection(name, "relational")
             db.admin.set_schema(name, SCHEMA)
-        for name in ("day", "local", "instant", "took"):
+        for name in (*TEMPORAL, "took"):
             db.admin.create_index("indexed", [name], wait=True)
         yield db
 
@@ -78,12 +87,14 @@ def test_every_write_stores_one_spelling(db):
         db.query("UPSERT {local: @t} INSERT @row UPDATE {} IN indexed", {"t": TIMES[7], "row": row(7)})
         db.query(upsert.replace("indexed", "scanned"), {"times": spellings(TIMES[6]), "row": row(6)})
     assert db.collection("scanned").count() == 1
+    rows.update(0, min={"local": "2024-01-31 23:00"}, max={"instant": "2024-01-31T02:00+05:00", "took": "PT0S"})
+    rows.update_where({"n": 0}, min={"local": "2024-01-31 23:00"})
     assert db.query("FOR r IN indexed SORT r.n RETURN UNSET(r, '_key', '_id', '_rev')") == list(map(stored, range(8)))
 
 
 def test_every_spelling_of_a_bound_selects_the_same_rows(db):
     fill(db)
-    cases = product(("scanned", "indexed"), ("day", "local", "instant"), SIGNS, TIMES[2:4])
+    cases = product(("scanned", "indexed"), TEMPORAL, SIGNS, TIMES[2:4])
     for table, name, sign, bound in matrices.sample(list(cases)):
         expected = [n for n in range(8) if getattr(operator, SIGNS[sign])(value_of(name, n), bound)]
         rows, text = db.collection(table), f"FOR r IN {table} FILTER r.{name} {sign} {{}} SORT r.n RETURN r.n"
@@ -117,6 +128,10 @@ def test_the_type_follows_a_value_through_a_query(db):
         ],
         "FOR r IN scanned FILTER r.local == @t FOR s IN indexed FILTER s.day == r.instant RETURN s.n": [2, 3],
         "FOR r IN scanned FILTER r.day == @t FOR s IN indexed FILTER s.local == r.day RETURN s.n": [2, 2],
+        "FOR r IN indexed FILTER [r.local, r.n] > [@t, 2] && r.n < 5 RETURN r.n": [3, 4],
+        "LET after = NOOPT([@t, 2]) FOR r IN scanned FILTER [r.day, r.n] IN [after] RETURN r.n": [2],
+        "FOR r IN scanned FILTER [r.day, r.spaced] == [@t, @t] || MATCHES(r, [{day: @t, n: 3}]) RETURN r.n": [2, 3],
+        "FOR r IN scanned SEARCH r.day == DATE_ISO8601(@t) && r.local <= @t RETURN r.n": [2],
         "FOR n IN 1..3 FILTER DOCUMENT('scanned', TO_STRING(n)).local >= @t RETURN n": [2, 3],
     }.items():
         assert sorted(db.query(text, {"t": TIMES[2]})) == expected, text
@@ -140,3 +155,24 @@ def test_a_primary_key_is_made_of_cast_values(db):
     with pytest.raises(themis.DuplicateKey):
         db.collection("totals").insert({"day": TIMES[2]})
     assert db.query("FOR t IN totals FILTER t.day == @t RETURN t._key", {"t": TIMES[4]}) == ["2024-02-02"]
+
+
+def test_a_filter_orders_the_times_within_a_millisecond(db):
+    moments, rows = [START + timedelta(microseconds=n) for n in (0, 1, 10, 999, 1000, 1001)], db.collection("indexed")
+    rows.put_many({n: {"n": n, **dict.fromkeys(TEMPORAL, one)} for n, one in enumerate(moments)})
+    for name, sign, bound in matrices.sample(list(product(TEMPORAL[1:], ("<", "<=", ">", ">="), moments))):
+        expected = [n for n, one in enumerate(moments) if getattr(operator, SIGNS[sign])(one, bound)]
+        assert [one["n"] for one in rows.find({name: {FILTERS[sign]: bound}}, sort=["n"])] == expected, (
+            name,
+            sign,
+            bound,
+        )
+
+
+def test_stored_rows_must_be_converted_first(db):
+    db.collection("plain").put("a", {"day": TIMES[2]})
+    with pytest.raises(themis.ApiError, match=r"plain/a has another spelling of day.*TO_SQL_TYPE"):
+        db.admin.set_schema("plain", SCHEMA)
+    db.query("FOR r IN plain UPDATE r WITH {day: TO_SQL_TYPE(r.day, 'date')} IN plain")
+    db.admin.set_schema("plain", SCHEMA)
+    assert db.collection("plain").count({"day": TIMES[2]}) == 1

@@ -52,7 +52,7 @@ def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
 @pytest.mark.parametrize(
     ("schema", "message"),
     [
-        ({"properties": {"a": {KEYWORD: "datetime"}}}, "must be one of date, "),
+        ({"properties": {"a": {KEYWORD: "time"}}}, "must be one of date, "),
         ({"properties": {"a": {KEYWORD: ["date"]}}}, "must be one of date, "),
         ({"properties": {"a": {"items": {KEYWORD: "date"}}}}, "only to top-level attributes"),
         ({"properties": {"a": {"$ref": "#/$defs/a"}}, "$defs": {"a": {KEYWORD: "date"}}}, "only to top-level"),

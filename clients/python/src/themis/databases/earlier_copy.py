@@ -8,8 +8,9 @@ from typing import Any, Final, NamedTuple
 
 from themis import NotFound, ThemisClient
 from themis.databases.existing import list_collections
-from themis.databases.source import SQL_TYPE, SourceOptions
+from themis.databases.source import SourceOptions
 from themis.files.reader import is_object
+from themis.schema.definitions import SQL_TYPE
 
 __all__ = ["EarlierEncoding", "find_earlier_encoding"]
 

@@ -8,8 +8,9 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis.databases.relational import Column
-from themis.databases.source import SQL_TYPE, SourceDatabase
+from themis.databases.source import SourceDatabase
 from themis.formats import ValueFormats
+from themis.schema.definitions import SQL_TYPE
 
 __all__ = ["depends_on_zone", "is_next_value", "omit_newer_features", "postgres_generator", "sqlite_generator"]
 

@@ -12,9 +12,9 @@ from msgspec.structs import replace
 
 from themis._generated.models import CollectionOptionsChange, OnDelete
 from themis.databases.differences import Difference, UniqueDifference, difference_notes, unique_note
-from themis.databases.source import RESERVED_ATTRIBUTES, SQL_TYPE, SourceDatabase, substitute_attribute, valid_names
+from themis.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
 from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
-from themis.schema.definitions import CollectionDefinition, IndexDefinition, SavedForeignKey, SchemaDefinition
+from themis.schema.definitions import SQL_TYPE, CollectionDefinition, IndexDefinition, SavedForeignKey, SchemaDefinition
 
 __all__ = [
     "Check",
@@ -130,7 +130,8 @@ def declare_types(tables: Iterable[Table]) -> None:
     """Let the server cast what is written to the columns or compared with them, as the source does."""
     for column in [column for table in tables for column in table.columns.values() if column.sql_type]:
         column.schema[SQL_TYPE] = column.sql_type
-        column.differences -= {Difference.NO_ZONE, Difference.DATE, Difference.PADDING}
+        column.schema.setdefault("type", ["string"])
+        column.differences -= {Difference.NO_ZONE, Difference.DATE, Difference.PADDING, Difference.KEY_AS_STORED}
         if column.uniqueness is UniqueDifference.PADDING:
             column.uniqueness = None
 

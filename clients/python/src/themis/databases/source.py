@@ -19,7 +19,6 @@ __all__ = [
     "RESERVED_ATTRIBUTES",
     "SEQUENCES",
     "SEQUENCE_MAX",
-    "SQL_TYPE",
     "Rows",
     "SourceDatabase",
     "SourceOptions",
@@ -31,7 +30,6 @@ __all__ = [
 
 NAME_CHARS_MAX: Final = 63
 SEQUENCES: Final = "_sequences"
-SQL_TYPE: Final = "x-themis-type"
 RESERVED_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 
 SEQUENCE_MAX: Final = 2**53 - 1

@@ -44,6 +44,12 @@ _DIFFERENCES: Final = (
     ({"infinite"}, Difference.NOT_FINITE),
 )
 """By the storage classes that cause them."""
+_SECONDS: Final = r"\d{4}-\d\d-\d\d%s\d\d:\d\d:\d\d"
+_SPELLINGS: Final = {
+    "datetime": _SECONDS % " " + r"(\.(?!0{6})\d{6})?",
+    "timestamp": _SECONDS % "T" + r"\.\d{3}",
+    "timestamptz": _SECONDS % "T" + r"\.\d{3}Z",
+}
 _IS_OF_TYPE: Final = {
     "boolean": "{0} IN (0, 1)",
     "timestamp": "typeof({0}) = 'text' AND timestamp_digits(CAST({0} AS BLOB)) <= 9",
@@ -75,6 +81,7 @@ class _Snapshot:
         connection.text_factory = partial(str, encoding="utf-8", errors="surrogateescape")
         encoding = self._value("PRAGMA encoding")
         connection.create_function("timestamp_digits", 1, partial(_timestamp_digits, encoding))
+        connection.create_function("has_spelling", 2, partial(_has_spelling, encoding))
         connection.create_function("document_key", -1, partial(_document_key, encoding))
 
     def describe(self) -> SourceDatabase:
@@ -139,11 +146,14 @@ class _Snapshot:
                 column.uniqueness = UniqueDifference.MIXED_TYPES
             if declared == "DATE" and classes <= {"text", "null"}:
                 column.differences.add(Difference.DATE)
-                column.sql_type = None if self._exists(name, f"{quote(own)} IS NOT date({quote(own)})") else "date"
+                if not self._exists(name, f"{quote(own)} IS NOT date({quote(own)})"):
+                    column.sql_type = "date"
             if own not in keys:  # a conversion could make two keys equal
                 self._apply_declared_type(name, column, declared)
             elif any(re.match(pattern, declared) for pattern in _DECLARED):
                 column.differences.add(Difference.KEY_AS_STORED)
+                if "text" in classes and re.match("DATETIME|TIMESTAMP", declared):
+                    column.sql_type = self._type_as_stored(name, own)
             if is_generated:
                 omissions.append(f"expression of the generated column {table.name}.{own}, whose values are copied")
             elif generator := default and sqlite_generator(default, column, self._formats):
@@ -153,6 +163,13 @@ class _Snapshot:
                     column.schema["default"] = _default(default, column)
                 except UntranslatableError:
                     omissions.append(f"default of {table.name}.{own}: {default}")
+
+    def _type_as_stored(self, name: str, column: str) -> str | None:
+        """Return the SQL type whose spelling all values have already."""
+        for sql_type in _SPELLINGS:
+            if not self._exists(name, f"NOT has_spelling('{sql_type}', CAST({quote(column)} AS BLOB))"):
+                return sql_type
+        return None
 
     def _apply_declared_type(self, name: str, column: Column, declared: str) -> None:
         type_ = next((type_ for pattern, type_ in _DECLARED.items() if re.match(pattern, declared)), None)
@@ -279,6 +296,10 @@ def _timestamp_digits(encoding: str, value: bytes | None) -> int | None:
         return None
     fraction = re.search(r"\.([0-9]+)", text)
     return len(fraction[1].rstrip("0")) if fraction else 0
+
+
+def _has_spelling(encoding: str, sql_type: str, value: bytes | None) -> bool:
+    return value is None or re.fullmatch(_SPELLINGS[sql_type], value.decode(encoding, "replace"), re.ASCII) is not None
 
 
 def _document_key(encoding: str, *arguments: Any) -> str | None:

@@ -237,6 +237,7 @@ class BatchWriter:
             existing = self._client.batch_get(self._model, self._collection, [items[index][0] for index in conflicts])
             invalid = {one.index: one.error for one in existing.failed if isinstance(one.error, InvalidUrn)}
             entities = {key: entity for entity in existing.ok for key in (entity.name, entity.urn.uuid) if key}
+            casts = self._casts([items[index][1] for index in conflicts])
             merged: dict[int, Item] = {}
             versions: dict[int, int | None] = {}
             for at, index in enumerate(conflicts):
@@ -244,7 +245,7 @@ class BatchWriter:
                     rejected.append(Rejection(index, _reason(invalid[at])))
                     continue
                 (key, new), old = items[index], existing[at]
-                if _json_equal(old, new):
+                if _json_equal(old, new | casts[at]):
                     unchanged += 1
                 elif duplicates == "skip":
                     skipped += 1
@@ -260,6 +261,13 @@ class BatchWriter:
             rejected += failures
             written += len(merged) - len(conflicts) - len(failures)
         return BatchOutcome(written, unchanged, skipped, sorted(rejected))
+
+    def _casts(self, documents: list[dict[str, Any]]) -> list[dict[str, Any]]:
+        """Return how the server stores the texts that have an SQL type."""
+        types = self.constraints.sql_types
+        texts = [{name: one[name] for name in types if isinstance(one.get(name), str)} for one in documents]
+        cast = "FOR one IN @texts RETURN TO_SQL_TYPE(one, @types)"
+        return self._client.query(cast, {"texts": texts, "types": types}) if any(texts) else texts
 
     def _write(self, items: dict[int, Item], versions: dict[int, int | None]) -> tuple[list[int], list[Rejection]]:
         """Write documents conditionally on their versions. Returns the version conflicts and the invalid documents."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from typing import Any, NamedTuple
 
@@ -10,7 +10,7 @@ from themis import ThemisClient
 from themis.files.reader import is_list, is_object
 from themis.names import InvalidName, key_of
 from themis.primary_keys import join_key
-from themis.schema.definitions import fetch_schema
+from themis.schema.definitions import SQL_TYPE, fetch_schema
 
 __all__ = ["Constraints", "uuid_of"]
 
@@ -32,6 +32,7 @@ class Constraints(NamedTuple):
     mandatory: Sequence[str] = ()
     nullable: Sequence[str] = ()
     generated_key: Sequence[str] = ()
+    sql_types: Mapping[str, str] = {}
 
     @classmethod
     def fetch(cls, client: ThemisClient, name: str) -> Constraints:
@@ -46,7 +47,9 @@ class Constraints(NamedTuple):
         filled = {*defaulted, *table.generated, *table.primary_key}
         nullable = [one for one in mandatory if one not in filled and _allows_null(properties.get(one, True))]
         generated_key = [one for one in table.primary_key if one in table.generated]
-        return cls(has_unique or bool(references), references, table.primary_key, mandatory, nullable, generated_key)
+        types = {field: one[SQL_TYPE] for field, one in properties.items() if is_object(one) and SQL_TYPE in one}
+        is_ordered = has_unique or bool(references)
+        return cls(is_ordered, references, table.primary_key, mandatory, nullable, generated_key, types)
 
     def parents(self, document: dict[str, Any]) -> list[str]:
         """Return the UUIDs of the rows of the same collection that a document refers to."""

@@ -15,6 +15,7 @@ from themis.provisioning import has_expressions
 
 __all__ = [
     "MIGRATIONS",
+    "SQL_TYPE",
     "CollectionDefinition",
     "GraphDefinition",
     "IndexDefinition",
@@ -28,6 +29,7 @@ __all__ = [
     "set_schema",
 ]
 
+SQL_TYPE: Final = "x-themis-type"
 MIGRATIONS: Final = "_migrations"
 """The collection in which `themis migrate` keeps its history. It is not part of a schema file."""
 

@@ -10,6 +10,7 @@ import msgspec
 import orjson
 
 from themis_server._generated import models
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
 from themis_server.api.codec import check_integers, decode_body
@@ -21,7 +22,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import indexes, key_index, schema_calls, schemas
@@ -32,11 +33,12 @@ from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.sql_types import declared_types
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.schema_validation import FIRST_MAX
-from themis_server.storage import exact_json
+from themis_server.storage import exact_json, values
 from themis_server.worker.offload import OffloadLimitError
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
+_SAMPLED_ROWS: Final = 1000
 _CHECKS_MAX: Final = 64
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",
@@ -91,6 +93,7 @@ class SchemaHandlers:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             schemas.require_supported(collection.record.model)
+            await self._check_new_types(handle, Schema(record, 0))
             # A node of release 0.6 would list an implicit index, and store it as a declared one.
             is_finalized = is_enabled(Feature.PRIMARY_KEY_INDEX, self._gateway.routing.topology.current)
             by_default = self._indexes_primary_keys and is_finalized
@@ -109,6 +112,17 @@ class SchemaHandlers:
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
+
+    async def _check_new_types(self, handle: CollectionHandle, schema: Schema) -> None:
+        """Refuse types that stored rows lack, since comparisons would miss those. Validation reports any others."""
+        old = handle.collection.schema
+        if schema.sql_types.items() <= ({} if old is None else old.sql_types).items():
+            return
+        for uuid, stored in (await self._gateway.scanner.page(handle, None, _SAMPLED_ROWS)).entities:
+            for violation in schema.type_violations(orjson.loads(values.document_of(stored))):
+                row = f"{handle.collection.name}/{values.name_of(stored) or uuid_from_bytes(uuid)}"
+                detail = f"{row} has another spelling of {violation.column} than its type: {violation.message}"
+                raise _invalid(detail, f"/schema/properties{violation.pointer}")
 
     async def check(self, call: Call) -> Response:
         """Validate a schema without setting it."""

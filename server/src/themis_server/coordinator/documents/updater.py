@@ -33,7 +33,7 @@ from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.metadata.catalog import Collection
-from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes
+from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
@@ -129,7 +129,8 @@ class DocumentUpdater:
             raise precondition_failed(version or None)
         if current is None and not update.upsert:
             raise entity_not_found(f"{update.collection.collection}/{update.key.name or update.key.uuid}")
-        document = await _changed(current, update.changes)
+        sql_types = {} if collection is None or collection.schema is None else collection.schema.sql_types
+        document = await _changed(current, with_cast_operands(update.changes, sql_types))
         if len(document) > (bytes_max := self._service.limits.document_bytes_max):
             detail = f"the updated document would have {len(document)} bytes (limit {bytes_max}); split it"
             raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, detail, limit=bytes_max)

@@ -187,7 +187,8 @@ class Writer:
         """Return a document with a change merged into it, as the options say."""
         options = self.options
         if options.has_operators:
-            return self.require_object(without_system(with_operators(without_system(old), without_system(change))))
+            changed = with_operators(without_system(old), without_system(change), dict(self.collection.sql_types))
+            return self.require_object(without_system(changed))
         merged = without_system(merge(old, change, deep=options.merge_objects))
         return merged if options.keep_null else without_nulls(merged, change)
 

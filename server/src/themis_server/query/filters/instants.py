@@ -26,7 +26,8 @@ def by_time(condition: Condition) -> Condition:
     cuts_before = sign in (">=", "<")
     if cuts_before and not int(finer):
         return Comparison(names, sign, f"{millisecond}0")
-    cut = millisecond + finer[:-1] + chr(ord(finer[-1]) - cuts_before) + _AFTER_ZONE  # also for times without a zone
+    digits = finer.rstrip("0")  # so that the cut also precedes that time without its zone or its trailing zeros
+    cut = millisecond + (f"{digits[:-1]}{int(digits[-1]) - 1}" if cuts_before else finer) + _AFTER_ZONE
     before_whole, after_whole = millisecond + _AFTER_DIGITS, millisecond + _AFTER_ZONE
     if sign in (">", ">="):
         outer, gap = Comparison(names, ">", cut), (before_whole, after_whole)

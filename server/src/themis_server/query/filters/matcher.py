@@ -81,9 +81,9 @@ class Matcher:
         if condition.operator == "$regex":
             return lambda document: self._search(condition.value, member_at(document, names))
         stored = select_path(subject, names)
-        for sql_type in {one.sql_type for one in stored if one.sql_type and not one.path}:
-            if condition.operator in _EQUALITIES or condition.required_type == "string":
-                condition = condition._replace(value=cast_operand(condition.value, sql_type))
+        sql_type = next((one.sql_type for one in stored if not one.path), "")
+        if sql_type and (condition.operator in _EQUALITIES or condition.required_type == "string"):
+            condition = Comparison(names, condition.operator, cast_operand(condition.value, sql_type))
         form = comparison_form(stored, GIVEN) if condition.operator in _EQUALITIES else ()
         if form and self._namespace is not None:
             return _reference_test(condition, converter(form), self._namespace)

@@ -9,7 +9,7 @@ from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import casts
-from themis_server.schema.sql_types import SQL_TYPES, cast_operand
+from themis_server.schema.sql_types import SQL_TYPES, cast_members, cast_operand, is_shape
 
 _NAMES: Final[dict[type, str]] = {
     NoneType: "null",
@@ -60,11 +60,11 @@ def to_array(run: Run, value: Any) -> Any:
 def to_sql_type(run: Run, value: Any, type: Any) -> Any:
     """Spell a value, or each one in an array, as an attribute with this `x-themis-type` stores it.
 
-    A value that is not of that type stays as it is.
+    A value that is not of that type stays as it is. An array or object of types applies to the members of the value.
     """
-    if type not in SQL_TYPES:
+    if not is_shape(type):
         return warn_invalid(run, "TO_SQL_TYPE", f"the type must be one of {', '.join(SQL_TYPES)}")
-    return cast_operand(value, type)
+    return cast_operand(value, type) if isinstance(type, str) else cast_members(value, type)
 
 
 @function("IS_NULL", examples={"IS_NULL({}.name)": "true", "IS_NULL(0)": "false"})

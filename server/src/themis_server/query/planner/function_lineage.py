@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.query.planner.lineage import (
     GIVEN,
     Lineage,
@@ -67,6 +68,8 @@ def result_lineage(name: str, arguments: Sequence[Node], inputs: Sequence[Lineag
             )
         case "KEEP" | "UNSET" | "KEEP_PATHS" | "UNSET_PATHS" | "KEEP_RECURSIVE" | "UNSET_RECURSIVE", [of, *_]:
             return without_member(of, "_id") | nested(select(of, "_id") | GIVEN, "_id")  # it may be gone
+        case "WORDS", [of, *_] if _literals(arguments[1:2]) == [IDENTITY] and (typed := _sql_types(of)):
+            return nested(typed)  # a SEARCH compares the whole value so
         case "PARSE_KEY", [of] if _is_id(of):
             return _PARSED_KEY
         case "PARSE_IDENTIFIER", [of] if _is_id(of):
@@ -117,6 +120,12 @@ def _literals(arguments: Sequence[Node]) -> list[object] | None:
     items = [item for one in arguments for item in (one.items if isinstance(one, Array) else [one])]
     found: list[object] = [item.value for item in items if isinstance(item, Literal)]
     return found if len(found) == len(items) else None
+
+
+def _sql_types(lineage: Lineage) -> Lineage:
+    return frozenset(
+        [Origin((), Source.STORED, sql_type=one.sql_type) for one in lineage if one.sql_type and not one.path]
+    )
 
 
 def _is_id(lineage: Lineage) -> bool:

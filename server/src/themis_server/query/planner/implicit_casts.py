@@ -11,10 +11,11 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from themis_server.query.planner.analysis import used_variables
-from themis_server.query.planner.lineage import Lineage, Origin, Source
+from themis_server.query.planner.lineage import Lineage, Origin, Source, select
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter
-from themis_server.query.tree import Array, Call, Literal, Node, Spread
+from themis_server.query.tree import Array, Call, Literal, Member, Node, Object, Spread
+from themis_server.query.values.canonical import EACH, Selector
 from themis_server.schema.sql_types import TEMPORAL, cast_operand
 
 CAST: Final = "TO_SQL_TYPE"
@@ -22,9 +23,11 @@ CAST: Final = "TO_SQL_TYPE"
 
 def with_casts(operands: Sequence[Node], compared: Sequence[Lineage], parameters: Parameters) -> Sequence[Node]:
     """Cast the operands of a comparison to a common type, given the lineage of the values that it takes from each."""
-    sides = [[one for one in lineage if not one.path] for lineage in compared]
+    sides = list(map(_roots, compared))
     declared = {one.sql_type for side in sides for one in side} - {""}
-    if not declared or (len(declared) > 1 and not declared.issubset(TEMPORAL)):
+    if not declared:
+        return _with_member_casts(operands, compared, parameters)
+    if len(declared) > 1 and not declared.issubset(TEMPORAL):
         return operands
     # Every temporal type gives the same result. That of the innermost loop lets it use an index.
     _, target = max(
@@ -37,6 +40,37 @@ def with_casts(operands: Sequence[Node], compared: Sequence[Lineage], parameters
         with_cast(operand, target, parameters) if _needs_cast(side, target) else operand
         for operand, side in zip(operands, sides, strict=True)
     ]
+
+
+def _with_member_casts(operands: Sequence[Node], compared: Sequence[Lineage], parameters: Parameters) -> Sequence[Node]:
+    """Cast within arrays and objects, as in `[row.at, row.id] > [@at, @id]`."""
+    typed = sorted([one for side in compared for one in side if one.sql_type and len(one.path) == 1], key=repr)
+    lengths = [len(one.items) for one in operands if isinstance(one, Array)]
+    types: dict[Selector, str] = {}
+    for origin in typed:
+        for selector in range(max(lengths, default=0)) if origin.path == (EACH,) else origin.path:
+            types[selector] = origin.sql_type
+    found = []
+    for operand, side in zip(operands, compared, strict=True):
+        needed = {at: one for at, one in types.items() if _needs_cast(_roots(select(side, at)), one)}
+        found.append(_with_shape(operand, needed, parameters) if needed else operand)
+    return found
+
+
+def _with_shape(node: Node, types: Mapping[Selector, str], parameters: Parameters) -> Node:
+    positions = [at for at in types if isinstance(at, int)]
+    if not positions:
+        shape: Node = Object(tuple([Member(Literal(name), Literal(one)) for name, one in types.items()]))
+    elif isinstance(node, Array) and all([isinstance(one, Literal | Parameter) for one in node.items]):
+        items = [with_cast(one, types[at], parameters) if at in types else one for at, one in enumerate(node.items)]
+        return replace(node, items=tuple(items))
+    else:
+        shape = Array(tuple([Literal(types.get(at)) for at in range(max(positions) + 1)]))
+    return Call(CAST, (node, shape), at=node.at)
+
+
+def _roots(lineage: Lineage) -> list[Origin]:
+    return [one for one in lineage if not one.path]
 
 
 def _needs_cast(origins: Sequence[Origin], target: str) -> bool:

@@ -291,6 +291,8 @@ class ReferenceEquality:
                 return node if left is node.left and right is node.right else replace(node, left=left, right=right)
             case Call("IN_RANGE", arguments):
                 compared = list(inputs[:3])
+            case Call("MATCHES", arguments):
+                compared = [inputs[0], as_elements(inputs[1])]
             case Call("POSITION", arguments):
                 compared = [select(inputs[0]), inputs[1]]
             case _:
