@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from themis_server.cli.output import print_text
-from themis_server.config import Encryption
+from themis_server.cli.sources import load_config
+from themis_server.config import ConfigError, Encryption
 
 if TYPE_CHECKING:
     from themis_server.metadata.recovery import GroupPlan, Plan
@@ -38,7 +39,7 @@ def survey(arguments: argparse.Namespace) -> int:
     from themis_server.node import recovery
 
     try:
-        found = recovery.survey(arguments.data, Encryption(key_file=arguments.encryption_key_file))
+        found = recovery.survey(arguments.data, _encryption(arguments))
     except decisions.RecoveryRefused as error:
         return _fail(str(error))
     return print_text(decisions.encode(found).decode())
@@ -72,10 +73,25 @@ def apply(arguments: argparse.Namespace) -> int:
             saved_plan.check()
             print_text(_format_plan(saved_plan))
             return _fail(f"nothing was changed: back up the directory, then pass {_CONFIRM} to apply this plan")
-        recovery.apply(arguments.data, saved_plan, _print_line, Encryption(key_file=arguments.encryption_key_file))
+        recovery.apply(arguments.data, saved_plan, _print_line, _encryption(arguments))
     except decisions.RecoveryRefused as error:
         return _fail(str(error))
     return 0
+
+
+def _encryption(arguments: argparse.Namespace) -> Encryption:
+    """Return the key of the flag, or else that of the node's settings. Raises `RecoveryRefused`."""
+    from themis_server.metadata.recovery import RecoveryRefused
+    from themis_server.storage.directory import DataDirectoryError, is_encrypted
+
+    try:
+        if arguments.encryption_key_file or not is_encrypted(arguments.data):
+            return Encryption(key_file=arguments.encryption_key_file)
+        return load_config(argparse.Namespace(config=None, process=None, overrides={})).config.encryption
+    except DataDirectoryError:
+        return Encryption()  # opening the directory reports it
+    except ConfigError as error:
+        raise RecoveryRefused(f"{error}\nCorrect the node's settings, or pass --encryption-key-file") from error
 
 
 def _format_plan(plan: Plan) -> str:
