@@ -38,7 +38,6 @@ NOT_RUNBOOKS = {"background-work", "configure", "logs", "monitoring", "overload"
 PLAYED_OTHERWISE = {
     "kubernetes": "the class Chart",
     "migration": "test_migration.py, since it is for one shell",
-    "standby": "test_standby.py",
 }
 SMALL = {"shards.count": 2, "memory.budget_bytes": "1GiB", "backup.interval_s": 3600}
 RECOMMENDED = {"defaults": "0.7"}
@@ -394,6 +393,28 @@ def test_a_single_node_returns_to_its_copies_and_is_encrypted(installer: Install
         cluster.succeed(commands("encryption.md", "themis-server encrypt").partition(" --encryption-key-file")[0])
     assert_intact(cluster)
     cluster.follow("encryption.md", "themis-admin encryption status")
+
+
+@pytest.mark.full
+def test_a_standby_site(installer: Installer) -> None:
+    def wait_for_standby(site: str) -> None:
+        wait_for(lambda: f"{site}, complete" in cluster.run("themis-admin status").stdout, "the standby", WAIT_S, 2)
+
+    cluster = installer.install(RECOMMENDED | {"node.datacenter": "east"}, size=1, is_encrypted=True)
+    cluster.follow("standby.md", "themis-admin set-primary east")
+    cluster.settings["node.datacenter"] = "west"
+    cluster.add_node()
+    wait_for_standby("west")
+    cluster.follow("standby.md", "themis-admin set-primary west")
+    wait_for_standby("east")
+
+    cluster.kill(cluster.nodes.pop())
+    printed = cluster.follow("standby.md", "themis-server recover promote --data /var/lib/themis/data --yes")
+
+    assert "east became the primary" in printed
+    cluster.wait_until_whole()
+    cluster.query("INSERT {} INTO created_afterwards")
+    assert_intact(cluster)
 
 
 @pytest.mark.full
