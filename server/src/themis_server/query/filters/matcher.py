@@ -79,7 +79,8 @@ class Matcher:
         if isinstance(condition, PathMatch):
             return _path_test(names, self._all(condition.operands, STORED), self._all(condition.at_position, STORED))
         if condition.operator == "$regex":
-            return lambda document: self._search(condition.value, member_at(document, names))
+            expression = condition.value
+            return lambda document: self._search(expression, member_at(document, names))
         stored = select_path(subject, names)
         sql_type = next((one.sql_type for one in stored if not one.path), "")
         if sql_type and (condition.operator in _EQUALITIES or condition.required_type == "string"):
