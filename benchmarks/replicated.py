@@ -25,7 +25,6 @@ from benchmarks.figures import number
 from benchmarks.load import documents, mixed, wrk
 from benchmarks.load.sdk_calls import SdkLoad, Throughput
 from benchmarks.paired import ratio_row
-from themis_server.config import Cluster
 from tools import credentials, previous, tree
 
 _KEYS: Final = 5000
@@ -130,9 +129,7 @@ def main(arguments: Sequence[str]) -> int:
     wrk.require()
     release, effort = previous.prepare(), secured_cluster.FULL if options.long else secured_cluster.QUICK
     effort = replace(effort, rounds=options.rounds or effort.rounds)
-    # The threshold for a split is a share of a whole core.
-    settings = {"cluster__split_cpu": str(Cluster().split_cpu * options.cores)} if 0 < options.cores < 1 else {}
-    settings |= {name.replace(".", "__"): value for name, _, value in (one.partition("=") for one in options.set)}
+    settings = {name.replace(".", "__"): value for name, _, value in (one.partition("=") for one in options.set)}
     builds = {"now": settings, release.version: {"program": str(release.program), "defaults": ""}}
     with tempfile.TemporaryDirectory(prefix="replicated-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
         both = {name: Contender(stack, Path(folder, name), **build) for name, build in builds.items()}

@@ -157,7 +157,8 @@ _MAXRSS_UNIT_BYTES: Final = 1 if sys.platform == "darwin" else _KIB
 _PROC_READ_BYTES: Final = 4096
 _RESET_PEAK: Final = b"5"
 _LIMIT_FILES: Final = ("memory.max", "memory.high", "memory.limit_in_bytes")
-_CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?:(?P<v2>2) | .*\bmemory\b)")
+_CPU_LIMIT_FILES: Final = ("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")
+_CGROUP_MOUNT: Final = re.compile(r"(?:\S+ ){3}(?P<root>\S+) (?P<point>\S+) .* - cgroup(?P<v2>2)? \S+ (?P<options>\S+)")
 _M_TRIM_THRESHOLD: Final = -1
 _M_MMAP_THRESHOLD: Final = -3
 _M_ARENA_MAX: Final = -8
@@ -242,15 +243,19 @@ def machine_memory_bytes(root: Path = Path("/")) -> int:
 
 
 def cpu_limit(root: Path = Path("/")) -> float:
-    """Return the cores that this process's control groups (v2) allow; infinity without a limit."""
-    quotas = [line.split() for group in _control_groups(root) for line in _lines(group / "cpu.max")]
-    return min([int(quota) / int(period) for quota, period in quotas if quota != "max"], default=float("inf"))
+    """Return the cores that this process's control groups (v1 or v2) allow; infinity without a limit."""
+    cores = float("inf")
+    for group in _control_groups(root, "cpu"):
+        fields = [field for name in _CPU_LIMIT_FILES for line in _lines(group / name) for field in line.split()]
+        if len(fields) == 2 and fields[0].isdecimal():  # no quota is `max` or -1
+            cores = min(cores, int(fields[0]) / int(fields[1]))
+    return cores
 
 
 def memory_limits(root: Path = Path("/")) -> dict[Path, int]:
     """Return those of this process's control groups that allow less than the machine has, with their limits."""
     limits = {}
-    for group in _control_groups(root):
+    for group in _control_groups(root, "memory"):
         found = [line for name in _LIMIT_FILES for line in _lines(group / name)]
         # In v1 this includes the limits of ancestors that a container cannot see.
         found += [line.removeprefix("hierarchical_memory_limit ") for line in _lines(group / "memory.stat")]
@@ -285,18 +290,18 @@ def _physical_bytes() -> int:
     return os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
 
 
-def _control_groups(root: Path) -> Iterator[Path]:
-    """Yield the directories of this process's memory control groups, and of their visible ancestors."""
+def _control_groups(root: Path, controller: str) -> Iterator[Path]:
+    """Yield the directories of this process's control groups for a controller, and of their visible ancestors."""
     own: dict[str, str] = {}
     for line in _lines(root / "proc/self/cgroup"):
         _, controllers, path = line.split(":", 2)
         own |= dict.fromkeys(controllers.split(","), path)
-    mounts = {"/sys/fs/cgroup": ("", "/"), "/sys/fs/cgroup/memory": ("memory", "/")}
+    mounts = {"/sys/fs/cgroup": ("", "/"), f"/sys/fs/cgroup/{controller}": (controller, "/")}
     for line in _lines(root / "proc/self/mountinfo"):
-        if mount := _CGROUP_MOUNT.match(line):
-            mounts[mount["point"]] = ("" if mount["v2"] else "memory", mount["root"])
-    for point, (controller, mounted) in mounts.items():
-        group = Path(own.get(controller, "/"))
+        if (mount := _CGROUP_MOUNT.match(line)) and (mount["v2"] or controller in mount["options"].split(",")):
+            mounts[mount["point"]] = ("" if mount["v2"] else controller, mount["root"])
+    for point, (hierarchy, mounted) in mounts.items():
+        group = Path(own.get(hierarchy, "/"))
         below = group.relative_to(mounted) if group.is_relative_to(mounted) else Path()
         for ancestor in (below, *below.parents):
             yield root / point.lstrip("/") / ancestor

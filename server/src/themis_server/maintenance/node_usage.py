@@ -85,7 +85,6 @@ class NodeUsage:
         self._now_s = clock.monotonic_s
         self._samples: deque[_Sample] = deque(maxlen=SAMPLES + 1)
         self._table_epoch = router.table_epoch
-        self._cores = min(cpu_limit(), 1.0)
 
     def handlers(self) -> dict[str, Handler]:
         """Return the peer methods."""
@@ -158,7 +157,8 @@ class NodeUsage:
             elapsed_s = last.at_s - first.at_s
             rates = {name: count / elapsed_s for name, count in (last.routed - first.routed).items()}
             if len(self._samples) > SAMPLES:
-                cpu = (last.cpu_s - first.cpu_s) / elapsed_s / self._cores
+                cores = min(cpu_limit(), 1.0)  # a running container can be resized
+                cpu = (last.cpu_s - first.cpu_s) / elapsed_s / cores
         hashed = sum([rate for name, rate in rates.items() if name in view.groups])
         hot = {key: share * hashed for key, share in self._router.hot_keys(_HOT_KEYS).items()}
         table_epoch, led = view.table_epoch, {}

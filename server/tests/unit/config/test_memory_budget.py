@@ -95,3 +95,18 @@ def test_the_cpu_limit_of_an_ancestor_counts(tmp_path: Path, quota: str, cores: 
         (tmp_path / name).write_text(text)
 
     assert cpu_limit(tmp_path) == cores
+
+
+@pytest.mark.parametrize(("quota", "cores"), [("25000", 0.25), ("-1", float("inf"))])
+def test_the_cpu_limit_of_cgroup_v1_counts(tmp_path: Path, quota: str, cores: float) -> None:
+    files = {
+        "proc/self/cgroup": "5:cpuset:/\n4:cpu,cpuacct:/pod/node\n3:memory:/other",
+        "proc/self/mountinfo": "31 25 0:28 /pod /groups/cpu,cpuacct rw shared:9 - cgroup cgroup rw,cpu,cpuacct",
+        "groups/cpu,cpuacct/node/cpu.cfs_quota_us": quota,
+        "groups/cpu,cpuacct/node/cpu.cfs_period_us": "100000",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+
+    assert cpu_limit(tmp_path) == cores
