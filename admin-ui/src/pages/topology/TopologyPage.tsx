@@ -11,6 +11,7 @@ import { lossesOf } from "./losses";
 import { Nodes } from "./Nodes";
 import { Rebalancing } from "./Rebalancing";
 import { Shards } from "./Shards";
+import { describeStandby } from "./standby";
 
 // Leaders and lag change without a new epoch, which is all that the long poll of /topology waits for.
 const refetchInterval = 2000;
@@ -39,6 +40,16 @@ export default function TopologyPage() {
                 <Row sx={{ columnGap: 2 }}>
                     {lossesOf(data.failure_domains).map(({ isSurvived, text }) => (
                         <Health key={text} is={isSurvived ? "healthy" : "degraded"}>
+                            {text}
+                        </Health>
+                    ))}
+                </Row>
+            )}
+            {data?.primary && (
+                <Row sx={{ columnGap: 2 }}>
+                    <Hint>Primary site {data.primary}</Hint>
+                    {data.standby_sites?.map(describeStandby).map(({ isReady, text }) => (
+                        <Health key={text} is={isReady ? "healthy" : "degraded"}>
                             {text}
                         </Health>
                     ))}
