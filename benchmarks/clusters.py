@@ -206,7 +206,7 @@ def running(
     cluster = Cluster(state)
     try:
         if may_split and not shards:
-            _wait_for_first_split(cluster, round(count / state.replicas))
+            wait_for_first_split(cluster)
         cluster.wait_balanced()
         yield cluster
     except ClusterError as error:
@@ -216,8 +216,9 @@ def running(
             kill(member)
 
 
-def _wait_for_first_split(cluster: Cluster, shards: int) -> None:
+def wait_for_first_split(cluster: Cluster) -> None:
     """Wait until a cluster with far more nodes than replicas has given each some data."""
+    shards = round(len(cluster.nodes) / cluster.state.replicas)
 
     def is_done() -> bool:
         status = nodes.ask_json(cluster.nodes[0], "/api/admin/rebalance") or {}

@@ -16,6 +16,7 @@ ALL: Final = (*WITH_TABLES, _FULL_REPORT)
 TABLES: Final[Mapping[str, Callable[[Mapping[str, ScenarioRecord]], str]]] = {
     "headline": tables.headline,
     "cluster": tables.cluster,
+    "losses": tables.losses,
     "scale-out": lambda results: tables.grids(results, "scale-out"),
     "move-impact": lambda results: tables.grids(results, "move-impact"),
     "availability": lambda results: tables.grids(results, "availability"),

@@ -32,6 +32,7 @@ from benchmarks.scenarios import (
     standby,
     tpcc,
     transfers,
+    zone_loss,
 )
 
 _PUBLISHED: Final[dict[str, Scenario]] = {
@@ -74,6 +75,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "cluster-rebalance": cluster_rebalance.run,
     "move-impact": move_impact.run,
     "standby": standby.run,
+    "zone-loss": zone_loss.run,
 }
 FIXED_ROUNDS: Final = {
     "scale-out": scale_out.ROUNDS,

@@ -22,8 +22,10 @@ from benchmarks.scenarios import (
     points,
     query_tpch,
     secured,
+    standby,
     tpcc,
     transfers,
+    zone_loss,
 )
 
 
@@ -148,6 +150,23 @@ CLUSTER: Final = (
     QuotedRow(replication_lag.VISIBILITY, "secured", "{} ms", [replication_lag.VISIBILITY]),
     _FAILOVER,
 )
+LOSSES: Final = (
+    *(
+        QuotedRow(
+            f"one of three zones {fault}",
+            "zone-loss",
+            "{} writes lost; writable after {} s",
+            [zone_loss.LOST.format(fault=fault), zone_loss.WRITABLE.format(fault=fault)],
+        )
+        for fault in zone_loss.FAULTS
+    ),
+    QuotedRow(
+        "the primary site is lost, 30 ms from its standby",
+        "standby",
+        "{} s of writes lost; writable {} s after the command",
+        [standby.LOST, standby.WRITABLE],
+    ),
+)
 
 
 def headline(results: Mapping[str, ScenarioRecord]) -> str:
@@ -171,6 +190,11 @@ def headline(results: Mapping[str, ScenarioRecord]) -> str:
 def cluster(results: Mapping[str, ScenarioRecord]) -> str:
     """Return the throughput, replication lag and failover time of three secured nodes."""
     return report.paragraphs(_quote(CLUSTER, results), _provenance(CLUSTER, results))
+
+
+def losses(results: Mapping[str, ScenarioRecord]) -> str:
+    """Return what the loss of a zone and of a site costs."""
+    return report.paragraphs(_quote(LOSSES, results), _provenance(LOSSES, results))
 
 
 def grids(results: Mapping[str, ScenarioRecord], scenario: str) -> str:
@@ -252,5 +276,5 @@ def _verdict(cost: float) -> str:
 
 def _range(values: Sequence[float], digits: int = 3) -> str:
     texts = (number(float(f"{value:.{digits}g}")) for value in (min(values), max(values)))
-    low, high = (f"{text}.0" if len(text) == 1 else text for text in texts)  # not "1 times"
+    low, high = (f"{text}.0" if len(text) == 1 and text != "0" else text for text in texts)  # not "1 times"
     return low if low == high else f"{low} to {high}"

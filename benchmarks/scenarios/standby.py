@@ -15,15 +15,17 @@ from uuid import uuid4
 from benchmarks import clusters, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
+from benchmarks.sites import add_site
 from robustness.proxy.control import LinkProxy
 from robustness.proxy.rules import Rule
 from robustness.undo import Undo
 from themis import ThemisClient, ThemisError
 from tools import tree
 from tools.cluster import process
-from tools.cluster.sites import add_site
 from tools.cluster.state import NodeState
 
+LOST: Final = "standby: writes lost with the primary site"
+WRITABLE: Final = "standby: writable after the promotion command"
 _LINK: Final = Rule(delay_ms=30)
 _PROXY_OFFSET: Final = 3
 _WRITERS: Final = 4
@@ -46,8 +48,8 @@ def run(bench: Bench) -> list[Figure]:
             f"lost {last.lost} writes, {last.lost_s:.3f} s before the cut; writable after {last.writable_s:.1f} s"
         )
     return [
-        _figure("standby: writes lost with the primary site", [one.lost_s for one in rounds], 1),
-        _figure("standby: writable after the promotion command", [one.writable_s for one in rounds], 30),
+        _figure(LOST, [one.lost_s for one in rounds], 1),
+        _figure(WRITABLE, [one.writable_s for one in rounds], 30),
     ]
 
 

@@ -22,13 +22,13 @@ from typing import Any
 
 import pytest
 
+from benchmarks.sites import add_site, wait_complete
 from server.tests.cluster.harness import Cluster, until, urn
 from server.tests.cluster.test_recovery import dismissed, voters
 from themis import ForeignKeyDefinition, ThemisClient, ThemisError, UniqueViolation
 from themis_server.peer.sockets import KIND_RAFT, PREAMBLE_BYTES, kind_of
 from tools import credentials, sdks, tree
 from tools.cluster import access, process
-from tools.cluster.sites import add_site, wait_complete
 from tools.cluster.state import NodeState
 
 _GUIDE = tree.ROOT / "docs/operate/standby.md"
