@@ -12,10 +12,12 @@ from itertools import count
 
 from msgspec.structs import replace
 
-from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import not_ready
+from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.pacer import Pacer
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.schemas import Schema
 from themis_server.schema.generated import with_values
 from themis_server.storage.writes import Write, WriteOp
@@ -27,6 +29,15 @@ TakeNumbers = Callable[[str, str, int], Awaitable[int]]
 async def no_sequences(namespace: str, sequence: str, count: int) -> int:
     """The `TakeNumbers` of a node that is still starting."""
     raise not_ready("this node does not serve sequences yet; retry")
+
+
+async def create_sequences(catalog: Catalog, namespace: str, now_ms: int) -> None:
+    """Create a namespace's collection of sequences unless it exists, also where writes create no collections."""
+    try:
+        await catalog.create_collection(UrnPrefix("document", namespace, SEQUENCES), CollectionOptions(), now_ms)
+    except ThemisServerError as error:
+        if error.code != ErrorCode.COLLECTION_EXISTS:
+            raise
 
 
 async def with_numbers(

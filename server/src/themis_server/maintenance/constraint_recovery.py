@@ -12,11 +12,12 @@ from typing import Final
 
 import msgspec
 
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import sequence_suspension, shard_versions
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action
+from themis_server.gateway.sequence_defaults import create_sequences
 from themis_server.metadata import change_logs, exclusions, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog_records import IndexRecord
@@ -24,6 +25,7 @@ from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
+from themis_server.statemachine.meta import GROUP
 
 _MARKER: Final = "constraint-recovery"
 _SHOWN_MAX: Final = 3
@@ -98,12 +100,26 @@ class ConstraintRecovery:
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
 
+    async def _recreate_sequences(self) -> list[str]:
+        """Create the sequences that schemas name, since their very first use may be lost; return the namespaces."""
+        users = {one.namespace: one for one in self._catalog.by_id.values() if one.schema and one.schema.sequences}
+        lacking = [name for name in users if SEQUENCES not in self._catalog.collections[name]]
+        for namespace in lacking:
+            try:
+                await create_sequences(self._catalog, namespace, users[namespace].record.created_ms)
+            except ThemisServerError as error:
+                if error.code != ErrorCode.QUOTA_EXCEEDED:  # which has refused the first use too
+                    raise
+        return lacking
+
     async def _suspend_sequences(self, marker: _Marker) -> None:
         gateway, topology, version = self._gateway, self._gateway.routing.topology, 0
         intact = set(marker.kept) - {move.target for move in topology.current.moves if move.source not in marker.kept}
+        is_catalog_intact = GROUP in marker.kept or not topology.current.metadata  # or it is in etcd
+        recreated = [] if is_catalog_intact else await self._recreate_sequences()
         for collection in [one for one in self._catalog.by_prefix.values() if one.name == SEQUENCES]:
             shards = topology.shard_map.shards_of([collection.id])
-            is_intact = all([topology.groups[shard] in intact for shard in shards])
+            is_intact = collection.namespace not in recreated and all([topology.groups[at] in intact for at in shards])
             if is_intact and collection.record.converted is None:  # a copy may come from a recovered shard
                 continue
             handle = await gateway.resolver.resolve(BACKGROUND, collection.prefix.text, Action.WRITE)

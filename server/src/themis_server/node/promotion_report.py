@@ -45,7 +45,10 @@ def result(plan: Plan, losses: Losses, catalog: Catalog) -> str:
         lines.append(
             f"Keys were moving in {', '.join(map(shard_id, losses.moving))}: run `themis-admin verify-shards`."
         )
-    lines.append("Sequences fail until you set them. `themis-admin status --wait` lists violated constraints.")
+    lines += [
+        "Sequences fail until you set them. Only in a namespace with no trace of one left, they start again at 1.",
+        "`themis-admin status --wait` lists violated constraints.",
+    ]
     return _text(*lines)
 
 

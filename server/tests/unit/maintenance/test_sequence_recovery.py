@@ -1,6 +1,7 @@
 """Sequences after a recovery from quorum loss that has rewound one and lost another."""
 
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.coordinator.test_document_updates import updater_of
@@ -60,3 +61,16 @@ async def test_sequences_in_a_shard_that_kept_its_quorum_continue(shop):
     mark_recovered(local := InMemoryCache(), "plan", kept=[2])
     await started(shop.node, local).run_once()
     assert await draw(shop, "intact") == 2
+
+
+@pytest.mark.parametrize("kept", [[], [2]])
+async def test_a_sequence_of_a_schema_is_refused_even_if_the_catalog_has_lost_its_first_use(shop, kept):
+    await colocate(shop.node, 2)
+    await shop.define("orders", generated={"id": "sequence:orders"})
+    view = shop.node.gateway.routing.topology
+    view.current = replace(view.current, metadata=view.current.shards[0].replicas)
+    mark_recovered(local := InMemoryCache(), "plan", kept)
+    await started(shop.node, local).run_once()
+    await refused(draw(shop, "orders"), ErrorCode.QUERY_FAILED)
+    await shop.put("_sequences/orders", value=16)
+    assert await draw(shop, "orders") == 17

@@ -10,7 +10,6 @@ from weakref import WeakValueDictionary
 import msgspec
 
 from themis_server._generated.names import Key, key_of
-from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
@@ -20,8 +19,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.sequence_defaults import create_sequences
 from themis_server.lru import LruCache
-from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
 from themis_server.security.rights import SYSTEM
@@ -92,7 +91,7 @@ class Sequences:
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND:
                 raise
-            await self._create_collection(namespace)
+            await create_sequences(self._gateway.catalog_sync.catalog, namespace, self._clock.unix_ms())
             updated = await self._updater.update(context, update, idempotency_key, provenance)
         value = msgspec.json.decode(updated.json)["value"]
         if not isinstance(value, int) or not 0 <= value <= _VALUE_MAX:
@@ -115,15 +114,6 @@ class Sequences:
             self._unsuspended.put(handle.collection.id, True)
         else:
             await sequence_suspension.require_set(self._gateway, handle, suspension, update.key)
-
-    async def _create_collection(self, namespace: str) -> None:
-        """Create it in a namespace where writes create no collections."""
-        prefix, catalog = UrnPrefix("document", namespace, SEQUENCES), self._gateway.catalog_sync.catalog
-        try:
-            await catalog.create_collection(prefix, CollectionOptions(), self._clock.unix_ms())
-        except ThemisServerError as error:
-            if error.code != ErrorCode.COLLECTION_EXISTS:
-                raise
 
 
 def _out_of_range(sequence: str) -> ThemisServerError:
