@@ -206,7 +206,7 @@ def test_a_promotion_lists_every_partial_transaction(tmp_path: Path) -> None:
         db = stack.enter_context(ThemisClient([node.endpoint for node in cluster.nodes], timeout=60))
         bank = Bank(db)
         assert db.next_value("invoice") == 1
-        assert "of the primary site still runs" in play(_CONFIRMED, west, 1)
+        assert "the primary site still runs (node-1" in play(_CONFIRMED, west, 1)
         assert re.search(r"standby +west, complete, \d+\.\d s behind", play("themis-admin status --wait", east[0]))
 
         with bank.busy() as ended:
@@ -214,6 +214,9 @@ def test_a_promotion_lists_every_partial_transaction(tmp_path: Path) -> None:
             bank.await_transfers(8)
             ended.set()
             lose_site(east)
+            status = play("themis-admin status", west, 1)
+            assert "! no node of the primary site east answers" in status
+            assert "metadata  embedded, NOT AVAILABLE\n" in status
             assert "Writes acknowledged after" in play(_PROMOTE, west, 1)
             report = play(_CONFIRMED, west)
         assert "west became the primary. Permanently removed from the cluster: node-1, node-2, node-3." in report

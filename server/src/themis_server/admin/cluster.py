@@ -30,7 +30,13 @@ from themis_server.admin.node_status import (
     encode_transfer_request,
 )
 from themis_server.admin.shard_state import ShardState, assemble
-from themis_server.admin.standby import StandbySite, standby_findings, standby_sites
+from themis_server.admin.standby import (
+    StandbySite,
+    is_primary_silent,
+    primary_findings,
+    standby_findings,
+    standby_sites,
+)
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, Leader, NodeHealth
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
@@ -167,10 +173,16 @@ class ClusterOperations:
         ]
         statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
         unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
-        metadata = self._metadata()
-        findings = list(
-            cluster_findings(topology, metadata.unwritable_reason, nodes, unresponsive, shards, unsettled, lagging)
-        )
+        metadata, metadata_leader = self._metadata(), standing.leader(GROUP) if topology.metadata else None
+        # Learners never campaign, so a standby node remembers its leaders and their leases forever.
+        if is_site_down := is_primary_silent(topology, statuses):
+            nodes |= dict.fromkeys(unresponsive, NodeHealth("down", ("it does not answer",)))
+            shards, unresponsive = dict.fromkeys(shards, "down"), []
+            metadata, metadata_leader = metadata._replace(unwritable_reason="none of its voters answers"), None
+        findings = [
+            *primary_findings(topology, statuses),
+            *cluster_findings(topology, metadata.unwritable_reason, nodes, unresponsive, shards, unsettled, lagging),
+        ]
         domains, voters = FailureDomains.of(topology), self._active_voters(topology)
         findings += spread_findings(topology, domains, voters)
         standby = tuple(standby_sites(topology, statuses))
@@ -188,7 +200,7 @@ class ClusterOperations:
             topology=topology,
             coordinator=self._coordinator(),
             metadata=metadata,
-            metadata_leader=standing.leader(GROUP) if topology.metadata else None,
+            metadata_leader=metadata_leader,
             nodes=nodes,
             shards=shards,
             unsettled=tuple(unsettled),
@@ -197,7 +209,7 @@ class ClusterOperations:
             },
             findings=tuple(findings),
             unreachable=self._unreachable(statuses),
-            losses=domains.losses(voters, down),
+            losses={} if is_site_down else domains.losses(voters, down),
             is_checking_constraints=is_checking,
             standby=standby,
             recommendations=tuple(upgrade.recommendations(topology, filter(None, map(standing.report, nodes)))),

@@ -40,7 +40,7 @@ def cluster_findings(
     under_replicated = [
         shard.shard_id for shard in topology.shards if len(shard.voters) < min(eligible, topology.replicas)
     ]
-    single_copy = [shard.shard_id for shard in topology.shards if len(shard.voters) == 1 < topology.voters_expected]
+    single_copy = [shard.shard_id for shard in topology.shards if len(shard.replicas) == 1 < topology.voters_expected]
     if single_copy:
         yield f"{format_groups(single_copy, 'shard')} with a single copy: one disk failure loses the data"
     if under_replicated and under_replicated != single_copy:

@@ -87,6 +87,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
         metadata_seen: Its high-water mark of an external metadata store.
         constraints: The state of the constraints, if it has survived a recovery from quorum loss.
         standby: Its lag, if it is a standby node.
+        refusal: Why it serves no requests, if it waits for the standby's confirmation.
     """
 
     node_id: str
@@ -97,6 +98,7 @@ class NodeStatus(msgspec.Struct, frozen=True):
     metadata_seen: MetadataSeen = MetadataSeen()
     constraints: ConstraintReport = ConstraintReport()
     standby: StandbyLag | None = None
+    refusal: str = ""
 
     def by_group(self) -> dict[int, GroupStatus]:
         """Return the replicas by their groups."""
@@ -200,6 +202,7 @@ class StatusService:
         self.constraints: Callable[[], ConstraintReport] = ConstraintReport
         """Set once the gateway exists."""
         self.standby: Callable[[], StandbyLag | None] = lambda: None
+        self.refusal: Callable[[], ThemisServerError | None] = lambda: None
 
     def handlers(self, metrics: Callable[[], Awaitable[bytes]]) -> dict[str, Handler]:
         """Return the peer methods; `metrics` returns the dashboard metrics as JSON."""
@@ -227,6 +230,7 @@ class StatusService:
             metadata_seen=self._metadata_seen(),
             constraints=self.constraints(),
             standby=self.standby(),
+            refusal="" if (refusal := self.refusal()) is None else refusal.detail,
         )
 
     async def transfer(self, request: TransferRequest) -> TransferReply:

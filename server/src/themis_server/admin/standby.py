@@ -42,6 +42,23 @@ def standby_sites(topology: Topology, statuses: Mapping[str, NodeStatus | None])
     return found
 
 
+def is_primary_silent(topology: Topology, statuses: Mapping[str, NodeStatus | None]) -> bool:
+    """Return whether no node of the primary site answers, nor a voter that has yet to move there."""
+    silent = {node_id for node_id, status in statuses.items() if status is None}
+    return sites.is_primary_lost(topology, silent) and all(one <= silent for one in voters_by_group(topology).values())
+
+
+def primary_findings(topology: Topology, statuses: Mapping[str, NodeStatus | None]) -> Iterator[str]:
+    """Yield why the primary site does not serve."""
+    if is_primary_silent(topology, statuses):
+        yield (
+            f"no node of the primary site {topology.primary} answers: if it is lost, make sure that it stays down, and "
+            "run `themis-server recover promote` on a standby node"
+        )
+    if refusals := {node_id: status.refusal for node_id, status in statuses.items() if status and status.refusal}:
+        yield f"requests are refused by {', '.join(refusals)}: {next(iter(refusals.values()))}"
+
+
 def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iterator[str]:
     """Yield what would make a promotion fail or lose much."""
     outside = {node.node_id for node in topology.nodes if node.is_standby}

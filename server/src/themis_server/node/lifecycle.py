@@ -340,7 +340,7 @@ class Node:
         self.site = SiteComponents(
             stores, self._replication, self._view, self._catalog, self._metadata_group, self._node_calls, clock, metrics
         )
-        self._status.standby = self.site.meter.lag
+        self._status.standby, self._status.refusal = self.site.meter.lag, self.site.guard.refusal
         self._replication.serve_replicas()
         self._replication.topology = lambda: self._view.current
         if self._port is not None:

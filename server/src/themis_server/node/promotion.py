@@ -105,6 +105,8 @@ class Promoter:
                 )
             if outcome is not None and request.action == "outcome":
                 raise RecoveryRefused(f"nothing was changed: {outcome.refusal}")
+            if me is not None and me.datacenter == self.view.current.primary:
+                raise RecoveryRefused(f"{self.node_id} is not a standby node: {me.datacenter} is the primary already")
             raise RecoveryRefused(f"{self.node_id} is not a standby node; `themis-admin status` lists them")
         followers = await self._check(me)
         now_ms = self.clock.unix_ms()
@@ -127,7 +129,7 @@ class Promoter:
         positions = {me.node_id: mine} | {name: answer for name, answer in answers.items() if answer is not None}
         if reached := sorted({name for position in positions.values() for name in position.reached}):
             raise RecoveryRefused(
-                f"{', '.join(reached)} of the primary site still runs. To switch without losing a write, run "
+                f"the primary site still runs ({', '.join(reached)}). To switch without losing a write, run "
                 f"`themis-admin set-primary {me.datacenter}`; if that site has lost its quorum for good, stop all of it"
             )
         self._require_majority(me, positions)

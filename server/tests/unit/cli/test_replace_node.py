@@ -69,3 +69,12 @@ def test_it_does_not_wait_for_voters_that_would_crowd_the_successors_rack(monkey
 
     assert main(["replace-node", "n0", "--yes", "--wait"]) == 0
     assert counts == []
+
+
+def test_the_successor_is_started_in_the_datacenter_of_the_lost_node(monkeypatch, capsys):
+    nodes = [{"node_id": site, "datacenter": site, "peer": "127.0.0.1:9080"} for site in ("east", "west")]
+    answer = {"items": nodes, "cluster": "shop", "token": "themis-join-x", "expires_at": "2027-01-01T00:00:00Z"}
+    monkeypatch.setattr(Client, "request", lambda *_: answer)
+
+    assert main(["replace-node", "west", "successor", "--yes"]) == 0
+    assert "node.datacenter=west " in capsys.readouterr().out

@@ -165,6 +165,7 @@ class RestartingCluster:
             "shards": {"down": self.amiss.get("down", 0), "degraded": 8},
             "unsettled": self.amiss.get("unsettled", []),
             "unreachable": self.amiss.get("unreachable"),
+            "standby_sites": [{"datacenter": "west", "complete": self.amiss.get("complete", True)}],
             "findings": ["the replication factor is 3, but only 1 node can hold a replica: add nodes"],
         }
 
@@ -183,6 +184,7 @@ def test_a_node_alone_may_be_restarted_although_it_has_no_others() -> None:
         ({"unreachable": [{"node_id": "node-1"}]}, "node-1 is not responding"),
         ({"health": "down"}, "node-1 is down"),
         ({"lagging": 1}, "has a lagging replica"),
+        ({"complete": False}, "the standby west does not have all shards"),
     ],
     ids=lambda value: "",
 )

@@ -75,7 +75,7 @@ def test_a_bulk_load_gets_its_shards_before_there_is_anything_to_move() -> None:
 
     assert stays(cluster, 10)
     assert [job.reason for job in cluster.started] == [
-        "a bulk load would bring shard_001 to 20.0 GiB, and is split beyond 512.0 MiB"
+        "a bulk load would bring shard_001 to 20.0 GiB, above the limit of 512.0 MiB"
     ]
     assert cluster.shards == 6
 

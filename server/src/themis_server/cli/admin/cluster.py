@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
@@ -86,7 +87,7 @@ def status(client: Client, options: argparse.Namespace) -> int:
             lines.append(f"primary   {primary}")
             lines += map(_standby_line, response.get("standby_sites", ()))
         if empty := response.get("shards_without_keys"):
-            lines.append(f"no keys   {', '.join(empty)}; to give them some: themis-admin rebalance")
+            lines.append(f"no keys   {', '.join(empty)}; {_remedy_for_empty_shards(client)}")
         if response["unsettled"]:
             lines.append(f"changing  {', '.join(response['unsettled'])}")
         lines += [f"note      {note}" for note in response.get("notes", ())]
@@ -100,6 +101,13 @@ def status(client: Client, options: argparse.Namespace) -> int:
 
     print_text(render(response, options.output, draw))
     return 1 if response["findings"] and not options.wait else 0
+
+
+def _remedy_for_empty_shards(client: Client) -> str:
+    with suppress(AdminError):  # the status must also print while the metadata is unavailable
+        if (state := client.get("/api/admin/rebalance").get("state")) in ("running", "paused"):
+            return f"a rebalance is {state}: themis-admin rebalance-status"
+    return "to give them some: themis-admin rebalance"
 
 
 def _standby_line(site: Mapping[str, Any]) -> str:
@@ -198,7 +206,13 @@ def set_primary(client: Client, options: argparse.Namespace) -> int:
     if datacenter := response["datacenter"]:
         waiting.until_switched(client, options, datacenter)
     text = f"the primary is {datacenter}" if datacenter else "all datacenters hold voters"
-    return _print_result(response, options, f"{text} (epoch {response['epoch']})")
+    return _print_result(response, options, f"{text} (epoch {response['epoch']}){_small_site_note(client, datacenter)}")
+
+
+def _small_site_note(client: Client, datacenter: str) -> str:
+    members = client.get("/api/admin/nodes")["items"]
+    machines = {machine_of(node["node_id"]) for node in members if node["datacenter"] == datacenter}
+    return f"\nWith fewer than three nodes, {datacenter} cannot lose one: add more." if 0 < len(machines) < 3 else ""
 
 
 def finalize_upgrade(client: Client, options: argparse.Namespace) -> int:
@@ -265,7 +279,7 @@ def replace_node(client: Client, options: argparse.Namespace) -> int:
     """Abandon a stopped node's replicas, and prepare the join of its successor."""
     if options.node is None:
         return _readmit(client, options)
-    members = {node["node_id"] for node in client.get("/api/admin/nodes")["items"]}
+    members = {node["node_id"]: node for node in client.get("/api/admin/nodes")["items"]}
     if options.node in members:
         raise AdminError(f"{options.node} is taken: the successor of {options.lost} needs a new name")
     if options.lost not in members:
@@ -273,7 +287,7 @@ def replace_node(client: Client, options: argparse.Namespace) -> int:
     confirm(options, f"Remove {options.lost} and its replicas permanently?", scripts_need_yes=False)
     for name in _processes(client, options.lost):
         client.request("DELETE", f"{_node_path(name)}?force=true")
-    return add_node(client, options)
+    return add_node(client, options, members[options.lost]["datacenter"])
 
 
 def _readmit(client: Client, options: argparse.Namespace) -> int:
@@ -300,7 +314,7 @@ def _readmit(client: Client, options: argparse.Namespace) -> int:
     return _print_result(response, options, f"{options.lost} has rejoined")
 
 
-def add_node(client: Client, options: argparse.Namespace) -> int:
+def add_node(client: Client, options: argparse.Namespace, datacenter: str = "") -> int:
     """Create a join token and print the start command; with --wait, wait until the node is up."""
     members = client.get("/api/admin/nodes")["items"]
     if any(node["node_id"] == options.node for node in members):
@@ -317,7 +331,7 @@ def add_node(client: Client, options: argparse.Namespace) -> int:
         )
     response = client.request("POST", "/api/admin/join-tokens", {"ttl_s": options.ttl, "description": options.node})
     datacenters = {node["datacenter"] for node in members}
-    datacenter = datacenters.pop() if len(datacenters) == 1 else "DATACENTER"
+    datacenter = datacenter or (datacenters.pop() if len(datacenters) == 1 else "DATACENTER")
     cluster = client.get("/api/admin/status")["cluster"]
     # Set both hosts: the topology publishes them, and a client port on 127.0.0.1 would send clients to themselves.
     peer, http = (

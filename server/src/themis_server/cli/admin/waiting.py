@@ -57,7 +57,7 @@ def until_switched(client: Client, options: argparse.Namespace, datacenter: str)
         }
         groups = [*client.get("/api/admin/shards")["items"], *_metadata(client)]
         changing = sum(not group.get("settled") or not _voters(group) <= inside for group in groups)
-        return f"{changing} groups are still being changed" if changing else ""
+        return f"groups that are still being changed: {changing}" if changing else ""
 
     poll(options, pending)
 
@@ -172,6 +172,9 @@ def until_safe_to_restart(client: Client, options: argparse.Namespace) -> None:
                 return f"{node['node_id']} is {node['health']}"
             if node["replicas"]["lagging"]:
                 return f"a shard led by {node['node_id']} has a lagging replica"
+        for site in response.get("standby_sites", ()):
+            if not site["complete"]:
+                return f"the standby {site['datacenter']} does not have all shards yet"
         return ""
 
     poll(options, pending)

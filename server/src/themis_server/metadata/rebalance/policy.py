@@ -212,7 +212,7 @@ class _Plans:
         if wanted == count:
             return None
         grown = f"a bulk load would bring {shard_id(largest)} to" if incoming_bytes else f"{shard_id(largest)} has"
-        return self._even_out(wanted, "size", f"{grown} {_size(size)}, and is split beyond {_size(limit)}")
+        return self._even_out(wanted, "size", f"{grown} {_size(size)}, above the limit of {_size(limit)}")
 
     def for_nodes(self) -> Decision | None:
         machines = {machine_of(node.node_id) for node in self._topology.nodes if transitions.may_hold_voters(node)}
