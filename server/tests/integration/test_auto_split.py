@@ -32,7 +32,6 @@ def test_a_bulk_load_finds_its_shards_ready(kind: str, fleet: Fleet, tmp_path: P
     node = fleet.start(settings=SETTINGS)
     client = SpecClient(node.port)
     assert counts(client) == [0]
-    wait_for(lambda: client.call("adminShards", expect=200).json()["items"][0]["settled"], "the node's report")
 
     if kind == "command":
         (tmp_path / "a.jsonl").write_bytes(LINES)

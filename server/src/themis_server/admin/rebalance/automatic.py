@@ -26,8 +26,18 @@ from themis_server.observability.log import get_logger
 
 _LOAD_WAITS_S: Final = 15.0
 """How long a bulk load waits for a split: less than the time limit of its request."""
+_REPORTS_WAIT_S: Final = 5.0
+"""The part of it for the nodes' reports, which are outdated just after a start or an election."""
 _POLL_S: Final = 0.1
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=600.0)
+
+
+async def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:
+    with suppress(TimeoutError):
+        async with asyncio.timeout(timeout_s):
+            while not condition():
+                await asyncio.sleep(_POLL_S)
+    return condition()
 
 
 class AutomaticRebalancer:
@@ -75,17 +85,22 @@ class AutomaticRebalancer:
 
     async def before_bulk_load(self, size_bytes: int) -> None:
         """Split for data that is about to come, and wait a while for that. The load goes on whatever happens here."""
-        if size_bytes < self._settings.split_bytes / 2 or not self._may_split():
+        if size_bytes < self._settings.split_bytes / 2 or not self._settings.auto_split:
+            return
+        deadline_s = self._clock.monotonic_s() + _LOAD_WAITS_S
+        if not await _wait_until(self._may_split, _REPORTS_WAIT_S):
             return
         try:
             started = await self._start(await self._observe(), size_bytes)
         except ThemisServerError as error:
             _log.warning("rebalance.step.failed", why=str(error))
             return
-        with suppress(TimeoutError):
-            async with asyncio.timeout(_LOAD_WAITS_S):
-                while started and ((job := self._records.latest) is None or job.id < started.id or job.is_active):
-                    await asyncio.sleep(_POLL_S)
+        if started is not None:
+            await _wait_until(partial(self._has_ended, started), deadline_s - self._clock.monotonic_s())
+
+    def _has_ended(self, job: Job) -> bool:
+        latest = self._records.latest
+        return latest is not None and latest.id >= job.id and not latest.is_active
 
     async def _follow_usage(self) -> None:
         if not self._may_split():
