@@ -20,6 +20,8 @@ from server.tests.crash_images import crash_image
 from server.tests.process import SERVER, wait_for
 from server.tests.uploads import sent
 from themis import ThemisClient, TlsOptions
+from themis_server import __version__
+from themis_server.metadata import releases
 from tools import node_keys, ports
 
 _SETTINGS = {"storage.write_buffer_bytes": str(1 << 20), "log.format": "json"}
@@ -130,7 +132,8 @@ class Deployment:
         (data / "runs").mkdir(exist_ok=True)
         shutil.copyfile(max((data / "data").glob("*.sst")), data / "runs" / "tmp-orphan")
         if self.authority:
-            shutil.copytree(self.older[0], data / "before-0.5", ignore=shutil.ignore_patterns("queries", "spool"))
+            checkpoint = data / f"before-{releases.common([__version__])}"
+            shutil.copytree(self.older[0], checkpoint, ignore=shutil.ignore_patterns("queries", "spool"))
 
     def _insert(self, db: ThemisClient, count: int, repeats: int = 1) -> None:
         numbers = range(len(self.articles), len(self.articles) + count)
