@@ -121,8 +121,12 @@ class ReferenceEquality:
         self._current = self._element = GIVEN
 
     def rewrite(self, plan: Block) -> Block:
-        """Return the plan with its conversions."""
-        return self._block(plan)[0] if any(map(_may_compare, nodes(plan))) else plan
+        """Return the plan with its conversions. The steps after the last comparison need none, nor any lineage."""
+        end = len(plan.steps)
+        while end and not any(map(_may_compare, nodes(plan.steps[end - 1]))):
+            end -= 1
+        traced, _ = self._block(replace(plan, steps=plan.steps[:end]))
+        return replace(plan, steps=(*traced.steps, *plan.steps[end:]))
 
     def _block(self, block: Block) -> tuple[Block, Lineage]:
         """Return the rewritten plan of a query or subquery, and the lineage of its rows."""
