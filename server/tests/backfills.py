@@ -48,7 +48,8 @@ def keep_writing(db: ThemisClient, size: int, written: Counter[str], stop: threa
             case 0:
                 accounts.patch(key, {"writes": writes})
             case 1:
-                db.query(_INCREMENT, {"key": key})
+                # Without a key, the client does not retry a write query whose node is killed.
+                db.with_options(query_idempotency_key=f"increment-{step}").query(_INCREMENT, {"key": key})
             case 2:
                 accounts.update(key, inc={"writes": 1})
             case 3:
