@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Callable
 
 
@@ -19,3 +20,15 @@ class DamageAlarm:
         if self.cause is None:
             self.cause = cause
             self.listener()
+
+
+def free_failed_reads() -> None:
+    """Collect the tracebacks of failed reads, whose iterators keep a closed database alive.
+
+    A node freezes its heap when it has started, and with it any read that is failing just then.
+    """
+    was_frozen = gc.get_freeze_count() > 0
+    gc.unfreeze()
+    gc.collect()
+    if was_frozen:
+        gc.freeze()

@@ -8,7 +8,6 @@ path as SST files (see `rocks_ingestion`).
 from __future__ import annotations
 
 import contextlib
-import gc
 import shutil
 import threading
 import time
@@ -22,7 +21,7 @@ from themis_server.storage import bulk_loads, file_swap, opening, rocks_ingestio
 from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter, ReadOptions
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
-from themis_server.storage.damage import DamageAlarm
+from themis_server.storage.damage import DamageAlarm, free_failed_reads
 from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.log_gaps import Gap
@@ -516,7 +515,7 @@ class RocksEngine:
                 if time.monotonic() > give_up_s:
                     raise
                 if self.damage.cause is not None:
-                    gc.collect()  # the traceback of a failed read holds its iterator
+                    free_failed_reads()
                 time.sleep(0.01)
 
     def close(self) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import random
 import shutil
 import threading
@@ -13,7 +14,7 @@ import pytest
 
 from server.tests.unit.repair.tables import EVERYTHING, ROWS, damage, key, largest_table, open_state, write
 from themis_server.storage import file_swap, keys
-from themis_server.storage.engine import Overlay
+from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.replacement import Replacement
 
@@ -79,6 +80,28 @@ def test_a_deleted_table_is_rescued_while_it_is_open(state):
 
     with closing(copy_second_shard(state)) as replacement:
         assert replacement.swap(Overlay(state))
+
+    assert dict(state.scan(*EVERYTHING)) == SECOND
+
+
+def test_the_swap_frees_a_read_that_failed_while_the_node_froze_its_heap(state):
+    damage(state.path)
+    state.reopen()
+    cycle = []
+    try:
+        list(state.scan(*EVERYTHING))
+    except CorruptionError as error:
+        cycle += [error, cycle]
+    assert cycle
+    gc.freeze()
+    del cycle
+
+    try:
+        with closing(copy_second_shard(state)) as replacement:
+            assert replacement.swap(Overlay(state))
+        assert gc.get_freeze_count()
+    finally:
+        gc.unfreeze()
 
     assert dict(state.scan(*EVERYTHING)) == SECOND
 
