@@ -9,6 +9,7 @@ from itertools import count
 
 import pytest
 
+from server.tests.schema_changes import checked_state
 from themis import ThemisClient, ThemisError
 
 ACCOUNTS = {
@@ -65,7 +66,7 @@ def assert_backfilled(db: ThemisClient, written: Counter[str]) -> None:
     assert {key: row["writes"] for key, row in rows.items() if row["writes"]} == written
     assert {(row["team"], row["level"], row["created"][:2]) for row in rows.values()} == {("all", 1, "20")}
     assert len({row["token"] for row in rows.values()}) == len({row["number"] for row in rows.values()}) == len(rows)
-    assert db.get_schema("accounts").state == "valid"
+    assert checked_state(db, "accounts") == "valid"
     assert list(db.query("FOR a IN accounts FILTER a.level == 1 COLLECT WITH COUNT INTO n RETURN n")) == [len(rows)]
     for index in db.list_indexes("accounts"):
         assert db.verify_index("accounts", index.name).sound, index.name

@@ -38,6 +38,16 @@ def ended(db: ThemisClient, begun: SchemaChange) -> SchemaChange:
     return wait_for(outcome, "the end of the change", timeout_s=240)
 
 
+def checked_state(db: ThemisClient, name: str) -> str:
+    """Return the state of a schema once it is known. A shard's new leader validates its documents again."""
+
+    def state() -> str | None:
+        found = db.get_schema(name).state
+        return None if found == "checking" else found
+
+    return wait_for(state, f"the validation of {name}", timeout_s=120)
+
+
 def change(db: ThemisClient, *collections: Any, **more: Any) -> SchemaChange:
     """Return the outcome of a change that loads nothing."""
     return ended(db, start(db, *collections, **more))

@@ -19,7 +19,7 @@ from robustness import network
 from robustness.undo import Undo
 from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
 from server.tests.cluster.harness import Cluster, until
-from server.tests.schema_changes import change, commit, ended, fill, load, rows_of, start, table
+from server.tests.schema_changes import change, checked_state, commit, ended, fill, load, rows_of, start, table
 from themis import ApiError, ForeignKeyViolation, NotFound, RetryPolicy, ThemisClient, UniqueViolation
 from themis.cli import main
 from themis.databases import transfer
@@ -72,7 +72,7 @@ def assert_copied(db: ThemisClient, generation: int) -> None:
     assert notes == [[n, n % 100, n, generation] for n in range(_NOTES)]
     assert db.query("FOR a IN authors COLLECT age = a.age WITH COUNT INTO n RETURN [age, n]") == [[generation, 100]]
     for name in ("authors", "notes"):
-        assert db.get_schema(name).state == "valid"
+        assert checked_state(db, name) == "valid"
         assert {(one.state, db.verify_index(name, one.name).sound) for one in db.list_indexes(name)} == {
             ("ready", True)
         }
@@ -236,7 +236,7 @@ def test_the_majority_finishes_the_change_of_a_node_that_is_cut_off(wired, state
             assert answer.status_code in (409, 422, 503, 504), answer.text
         cluster.whole()
         assert cluster.ask(owner, "POST", "/query/aql", json=lengths, timeout_s=200).json()["results"] == [[1000, 1000]]
-        assert (db.query("RETURN LENGTH(guests)"), db.get_schema("guests").state) == ([1000], "valid")
+        assert (db.query("RETURN LENGTH(guests)"), checked_state(db, "guests")) == ([1000], "valid")
         assert all([db.verify_index("users", one.name).sound for one in db.list_indexes("users")])
     assert_equal_replicas(cluster)
 

@@ -67,6 +67,7 @@ def test_no_concurrent_write_is_refused_or_lost(db: ThemisClient, placement: str
         writer.result()
 
     assert (outcome.state, outcome.violations) == ("done", [])
+    assert db.get_schema("accounts").state == "valid"
     assert_backfilled(db, written)
 
 
