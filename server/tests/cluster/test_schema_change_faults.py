@@ -293,7 +293,8 @@ def test_files_and_copies_go_step_by_step_until_an_upgrade_is_finalized(tmp_path
         upgrade(new)
         for node in (new, old[0]):
             assert (migrate(node), copy(node)) == ((False, False), False)
-        with ThemisClient([new.endpoint], "shop") as db, pytest.raises(ApiError, match="all nodes have release"):
+        refused = pytest.raises(ApiError, match="all nodes have release")
+        with ThemisClient([new.endpoint], "shop", discover=False) as db, refused:
             db.set_schema("t1", {}, primary_key=["id"], primary_key_index=True)
 
         for node in old:
