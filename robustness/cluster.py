@@ -204,6 +204,7 @@ class Cluster:
         """Adopt a cluster. A disposable one is ended with this program."""
         self._state = state
         self.disposable = disposable
+        self.replication_factor = state.replicas
         self.network: Network | None = None
         self.tenants: dict[str, str] = {}
         self.nodes = {node.id: Node(node, undo) for node in state.nodes}

@@ -15,6 +15,7 @@ from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import NAMESPACE
 from robustness.placement import Placement, create_namespace, verify_placement
 from robustness.probe import ask
+from robustness.processes import wait_for
 from robustness.undo import Undo
 from tools import ports, tree
 from tools.cluster import forming
@@ -78,15 +79,27 @@ class Nodes:
     @contextlib.contextmanager
     def without_another_shard(self) -> Iterator[list[int]]:
         """Kill two of five nodes, so that a shard other than the tenant's has no majority. Yields the other nodes."""
-        shards = (self._cluster.topology() or {})["shards"]
-        groups = [{replica["node_id"] for replica in shard["replicas"]} for shard in shards]
+        # While replicas are still moving to the newest nodes, a shard may survive the loss of two.
+        wait_for(self._are_replicas_spread, "evenly spread replicas", _ADMIN_TIMEOUT_S)
+        groups = self._replica_sets()
         needed = {node.id for node in self._cluster.tenant_replicas()}
         pairs = [set(pair) for group in groups for pair in combinations(sorted(group), 2)]
         victims = next(pair for pair in pairs if not pair <= needed)
         for name in victims:
             self._cluster.nodes[name].kill()
+        if (moved := self._replica_sets()) != groups:
+            raise ClusterError(f"the replicas moved from {groups} to {moved}, so every shard may have a majority")
         yield [number for number, node in enumerate(self.all) if node.id not in victims]
         self._cluster.start_all()
+
+    def _replica_sets(self) -> list[set[str]]:
+        shards = (self._cluster.topology() or {})["shards"]
+        return [{replica["node_id"] for replica in shard["replicas"]} for shard in shards]
+
+    def _are_replicas_spread(self) -> bool:
+        groups = self._replica_sets()
+        counts = [sum(node.id in group for group in groups) for node in self.all]
+        return {len(group) for group in groups} == {self._cluster.replication_factor} and max(counts) - min(counts) <= 1
 
     def heal(self) -> None:
         """Bring back the node that is down, if any, and wait until every shard has a leader."""
