@@ -21,6 +21,8 @@ _SAVED_FROM_S: Final = 2.0
 """Quicker tests are too many to commit, and cheap to repeat."""
 VARIABLE: Final = "TEST_RECORD"
 """Tells pytest the record and the part that it runs for."""
+_SERVER_SOURCE: Final = (tree.ROOT / "server/src/themis_server/__init__.py").read_text(encoding="utf-8")
+_VERSION: Final = _SERVER_SOURCE.partition('__version__ = "')[2].partition('"')[0]
 
 Outcome = Literal["passed", "failed", "skipped"]
 
@@ -42,6 +44,8 @@ class Entry:
     ended_at: float = field(default_factory=time.time)
     traceback: str = ""
     """Of a failed test. pytest prints it only at the end of a run, which may be an hour later, or never."""
+    version: str = _VERSION
+    """Results of another version never count: the tree still has the complete record of the last release."""
 
     @property
     def file(self) -> str:
@@ -63,7 +67,7 @@ class Record:
     path: Path
     revision: str
     carry_over: bool = False
-    """Whether the results of other revisions count too."""
+    """Whether the results of this version's other revisions count too."""
 
     @classmethod
     def of_tree(cls, *, carry_over: bool = False) -> Record:
@@ -98,8 +102,8 @@ class Record:
         """Yield the results, oldest first."""
         for line in self.path.read_text(encoding="utf-8").splitlines() if self.path.exists() else ():
             with contextlib.suppress(json.JSONDecodeError):  # cut short, so its test runs again
-                entry = Entry(**json.loads(line))
-                if self.carry_over or entry.revision == self.revision:
+                entry = Entry(**{"version": "", **json.loads(line)})
+                if entry.version == _VERSION and (self.carry_over or entry.revision == self.revision):
                     yield entry
 
     def passed_parts(self) -> dict[str, Entry]:

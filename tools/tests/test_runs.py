@@ -1,5 +1,6 @@
 """Sampling, recording and resuming, with a real pytest in a small tree."""
 
+import json
 import os
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ import threading
 
 import pytest
 
+from themis_server import __version__
 from tools import matrices, tree
 from tools.release import full_run
 from tools.runner import changes, programs, record, suite
@@ -262,6 +264,16 @@ def test_results_carried_over_from_another_revision_do_not_allow_a_release(root)
     assert suite.run_suite(["browser"], [], full=True) == 0
     assert (root / ".cache/ran").read_text() == "abcbac"
     assert full_run.check(Record.of_tree()).status == "ok"
+
+
+@pytest.mark.parametrize(
+    ("stated", "missing"), [({"version": __version__}, []), ({"version": "0.6.0"}, ["unit"]), ({}, ["unit"])]
+)
+def test_the_record_of_an_earlier_release_is_not_carried_over(root, stated, missing):
+    passed = {"revision": "025da4ad7c2f", "part": "unit", "outcome": "passed", "took_s": 1}
+    (root / record.SAVED_FILE).write_text(json.dumps(passed | stated))
+
+    assert Record.of_tree(carry_over=True).missing(["unit"]) == missing
 
 
 @pytest.mark.slow
