@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -28,6 +29,8 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ID_BYTES: Final = 8
 _NUMBER_MAX: Final = 0xFFFF_FFFF
+_NEWER_DEFAULTS: Final = re.compile(rb',"(key_fields":\[]|is_staged":false|backfill":null|is_implicit":false)')
+"""The fields that records have gained since release 0.6, at their defaults. They must not change the id of a plan."""
 
 
 class Expectation(msgspec.Struct, frozen=True):
@@ -55,8 +58,8 @@ class Plan(msgspec.Struct, frozen=True):
 
     @property
     def id(self) -> str:
-        """The same for the same plan, so that repeating a restore resumes it."""
-        encoded = msgspec.json.encode(replace(self, files_digest=msgspec.UNSET))
+        """The same for the same plan, so that repeating a restore resumes it, also after an upgrade."""
+        encoded = _NEWER_DEFAULTS.sub(b"", msgspec.json.encode(replace(self, files_digest=msgspec.UNSET)))
         return hashlib.sha256(encoded).digest()[:_ID_BYTES].hex()
 
 
