@@ -532,10 +532,9 @@ class Driver:
                 group.publish_applied()
             if group.needed:
                 self._tasks.ingestions.hold(group, group.needed)
-            if ready.leader != view.leader or ready.term != view.term or ready.role != view.role:
+            if (soft_state := (ready.leader, ready.term, ready.role)) != group.soft_state:
                 self._led_changed = True
-                group.is_settled_on_majority = False
-                group.refresh_view()
+                group.soft_state_changed(soft_state)
                 self._maybe_sole_voter.append(group)
                 self._reconciler.reconsider(group)
             if group.barriers:

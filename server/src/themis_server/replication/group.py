@@ -172,6 +172,8 @@ class Group:
             )
         except themis_native.StorageError as error:
             raise CorruptionError(f"the log of group {group_id} is inconsistent: {error}") from error
+        self.soft_state: tuple[int, int, str] = self.raft.leader, self.raft.term, self.raft.role
+        """The leader, term and role on which the driver has acted. The view may show a change earlier."""
         self.members_changed()
         if not self.is_waiting:
             self._check_removed()
@@ -557,6 +559,11 @@ class Group:
             self.view.lease_until_s = 0.0  # clients may have seen the held entries, elsewhere or before a restart
         else:
             self.view.lease_until_s = inf if self.is_sole_voter and self.is_leader else self.lease_until_s
+
+    def soft_state_changed(self, soft_state: tuple[int, int, str]) -> None:
+        """Record and publish another leader, term or role."""
+        self.soft_state, self.is_settled_on_majority = soft_state, False
+        self.refresh_view()
 
     def refresh_view(self) -> None:
         """Publish the whole view. Everything applied must already be visible in the state."""

@@ -8,7 +8,7 @@ import pytest
 
 from server.tests.unit.replication.network import FakeStagedContent, Network, put_command
 from server.tests.unit.replication.reconfiguration import has_converged, held, set_desired_members, voters, write
-from themis_server.replication.driver import DriverLimits, Work
+from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.envelope import Envelope
 from themis_server.replication.membership import Members
 from themis_server.replication.work import ReceivedSnapshot
@@ -40,6 +40,22 @@ def test_after_the_growth_the_first_node_can_die() -> None:
     write(network, 10)
 
     assert held(network.leader(1), *range(11))
+
+
+def test_a_leader_settles_although_its_view_showed_the_election_first(monkeypatch: pytest.MonkeyPatch) -> None:
+    def refresh_first(driver: Driver, busy, done) -> None:
+        for group in busy:
+            group.refresh_view()  # as the end of a snapshot's installation does
+        advance(driver, busy, done)
+
+    advance = Driver._advance
+    monkeypatch.setattr(Driver, "_advance", refresh_first)
+    network = Network((1, 2, 3), {1: (1, 2, 3)})
+    leader = network.leader(1)
+
+    network.run(20)
+
+    assert leader.driver.views[1].settled
 
 
 @pytest.mark.parametrize("leads", [True, False])
