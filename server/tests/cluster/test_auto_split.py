@@ -12,7 +12,8 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, Written, load, until, urn
 from server.tests.cluster.test_resharding import grow, key_counts, run, status
-from themis import Database, DatabaseTransaction, connect
+from server.tests.uploads import ended, sent
+from themis import Database, DatabaseTransaction, ThemisClient, connect
 
 
 def require_all_written(cluster: Cluster, written: Written, others: int = 0) -> None:
@@ -74,6 +75,30 @@ def test_a_founder_with_the_defaults_splits_under_a_controller_without_them(tmp_
         cluster.put_all(other, {urn(number): {"text": "x" * 2000} for number in range(600)})
 
         until(lambda: status(cluster).get("state") == "done", "a split", 120)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("restarted", ["none", "controller"])
+def test_a_bulk_load_through_any_of_five_nodes_finds_its_shards_ready(tmp_path: Path, restarted: str) -> None:
+    rows = 3000
+    lines = "\n".join([json.dumps({"id": f"k{n}", "text": f"{n:02000}"}) for n in range(rows)]).encode()
+    settings = {"cluster.split_bytes": "1MiB", "cluster.split_after_s": "3600"}
+    with Cluster.formed(tmp_path, nodes=5, shards=2, defaults="0.7", settings=settings) as cluster:
+        controller = cluster.node(cluster.ask(cluster.nodes[0], "GET", "/api/admin/status").json()["coordinator"])
+        if restarted == "controller":
+            cluster.kill(controller)
+            cluster.start(controller)
+        entry = next(node for node in reversed(cluster.nodes) if node is not controller)
+
+        with ThemisClient([entry.endpoint]) as db:
+            assert ended(db, db.start_import(sent(db, lines, "a.ndjson"), "a", key=["id"], staged=True)).state == "done"
+
+        assert status(cluster)["reason"].startswith("a bulk load would bring")
+        assert status(cluster)["total_bytes"] == 0
+        until(lambda: status(cluster)["state"] == "done", "the split", 120)
+        until(lambda: sum(key_counts(cluster).values()) == rows, "the shards' counts")
+        assert len(key_counts(cluster)) == 5
+        assert min(key_counts(cluster).values()) > rows / 7
 
 
 @pytest.mark.full
