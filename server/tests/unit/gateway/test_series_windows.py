@@ -132,7 +132,7 @@ def filled(values: pd.Series[Any], windows: pd.Index[int], fill: Any) -> dict[in
     elif fill == "linear":
         numbers = pd.to_numeric(whole, errors="coerce")
         # Where the range cuts a window, its parts outside come just before and after it, and the earlier is nearer.
-        nudges = {-1: -(2.0**-40), 0: 0, 1: 2.0**-16}
+        nudges = {-1: -(2.0**-80), 0: 0, 1: 2.0**-16}
         numbers.index = pd.Index([window - windows[0] + nudges[side] for side, window in whole.index])
         line = numbers.interpolate("index", limit_area="inside").to_numpy()
         whole = whole.where(whole.notna() | whole.ffill().eq("offline") | whole.bfill().eq("offline"), line)
