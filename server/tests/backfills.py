@@ -6,6 +6,7 @@ import random
 import threading
 from collections import Counter
 from itertools import count
+from uuid import uuid4
 
 import pytest
 
@@ -50,7 +51,7 @@ def keep_writing(db: ThemisClient, size: int, written: Counter[str], stop: threa
                 accounts.patch(key, {"writes": writes})
             case 1:
                 # Without a key, the client does not retry a write query whose node is killed.
-                db.with_options(query_idempotency_key=f"increment-{step}").query(_INCREMENT, {"key": key})
+                db.with_options(query_idempotency_key=str(uuid4())).query(_INCREMENT, {"key": key})
             case 2:
                 accounts.update(key, inc={"writes": 1})
             case 3:
