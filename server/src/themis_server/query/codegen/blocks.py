@@ -391,7 +391,7 @@ class BlockWriter:
         is_search = step.knn is not None or step.fulltext is not None
         keys = write.name("t") if is_search and step.key is not None else ""
         if step.key is not None:
-            source = emit_key_lookup(self, step, is_equality=bool(equalities), keys=keys)
+            source = emit_key_lookup(self, step, equalities, keys)
         elif is_search and write.is_speculative:
             source = "()"  # a search sends no probes that could be read ahead
         elif step.build_keys:

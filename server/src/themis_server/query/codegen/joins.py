@@ -36,10 +36,10 @@ _PARTITIONED_MIN: Final = 250_000
 """A smaller build side fits in memory or has large documents, so its probes need not pay for a chance to partition."""
 
 
-def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool, keys: str = "") -> str:
+def emit_key_lookup(blocks: BlockWriter, step: Scan, equalities: Sequence[Node], keys: str = "") -> str:
     """Return the expression for the documents with the current row's keys, which are assigned to `keys` if given.
 
-    In a loop, rows are looked up in batches.
+    In a loop, rows are looked up in batches, and the join enforces the `key_equalities`.
     """
     write, (_, read) = blocks.write, blocks.entity(step)
     assert step.key is not None
@@ -53,7 +53,9 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, *, is_equality: bool, keys:
         return f"KeyLookup({arguments})({key})"
     if not _is_key_join(blocks, step):
         return f"{write.once(f'KeyLookup({arguments})')}({key})"
-    options = f"{blocks.row_batches()}, is_equality={is_equality}, by_uuid={bool(split_conversion(step.key)[1])}"
+    # The document's side decides: the other may be a variable that was converted earlier.
+    by_uuid = any([split_conversion(side)[1] for one in equalities for side in children(one) if side is not step.key])
+    options = f"{blocks.row_batches()}, is_equality={bool(equalities)}, by_uuid={by_uuid}"
     return blocks.pipe(key, write.once(f"KeyJoin({arguments}, {options})"))
 
 

@@ -75,6 +75,14 @@ def test_rows_and_their_order_are_those_of_the_plan_without_pushdown(generate, s
             assert Number.WARNING_RAISED not in warnings - warned, (seed, text, options)
 
 
+@pytest.mark.parametrize("profile", [False, True])
+def test_a_semi_join_finds_computed_keys(store, profile):
+    text = "FOR n IN [1, 15, 600] RETURN CONCAT('k', n) IN (FOR t IN tasks RETURN t._key)"
+
+    assert "key lookup" in _explain(text, store).text
+    assert _run(text, store, profile=profile).rows == [True, True, False]
+
+
 def test_a_skip_scan_counts_equal_arrays():
     store, text = ShardedStore(), "FOR t IN tasks COLLECT at = t.at WITH COUNT INTO n RETURN [at, n]"
     store.create("tasks", [{"_key": f"t{n}", "at": 7 if n >= 20 else [1]} for n in range(150)])
