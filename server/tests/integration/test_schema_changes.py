@@ -199,6 +199,15 @@ def test_a_sorted_run_may_take_longer_than_an_attempt(node: Node, db: ThemisClie
         assert load_entities(impatient, staging.name, rows) == []
 
 
+@pytest.mark.slow
+def test_the_first_pieces_of_a_load_are_ingested_before_the_shard_has_heard_of_its_indexes(db: ThemisClient) -> None:
+    for name in "abcde":
+        (staging,) = start(db, table(name)).staging
+        for first in range(0, 4800, 800):
+            rows = [(str(n), b'{"amount":%d,"text":"%01000d"}' % (n, n)) for n in range(first, first + 800)]
+            assert len(load_entities(db, staging.name, rows)) == 0, (name, first)
+
+
 def test_an_older_snapshot_sees_no_part_of_a_load(db: ThemisClient) -> None:
     db.collection("other").put("a", {})
     fill(db, begun := start(db, table("notes")), {"notes": rows_of(1)})

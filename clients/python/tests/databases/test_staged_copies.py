@@ -185,4 +185,5 @@ def test_memory_does_not_grow_with_the_rows(copy: Copy, monkeypatch: pytest.Monk
             tracemalloc.stop()
 
     monkeypatch.setattr(pieces, "PIECE_BYTES", 1 << 20)
+    peak_bytes(10)  # the first copy imports modules
     assert peak_bytes(4000) * 1.3 > peak_bytes(12_000)

@@ -76,15 +76,17 @@ class RunLoader:
         """
         self._ingestion.require_room()
         shard_map, prefix = self._gateway.routing.topology.shard_map, f"{temporary_name()}-"
+        collection = handle.collection
+        provisional = SetIndexes(collection.id, PROVISIONAL, collection.namespace, tuple(indexes)) if indexes else None
 
         async def load_shard(run: ShardRun) -> None:
             async with self._slots:
-                if not await self._ingest(handle, shard_map, prefix + run.shard_id, run, indexes):
+                if not await self._ingest(handle, shard_map, prefix + run.shard_id, run, provisional):
                     await self._write(handle, f"{key} {run.info.digest.hex()}", prefix + run.shard_id)
 
         with file_errors():
             try:
-                task = partial(write_runs, source, handle.collection.id, shard_map.table, prefix)
+                task = partial(write_runs, source, collection.id, shard_map.table, prefix)
                 runs = await self._ingestion.tasks.run(task, size_bytes=size_bytes)
                 for error in await asyncio.gather(*map(load_shard, runs), return_exceptions=True):
                     if error is not None:
@@ -108,7 +110,7 @@ class RunLoader:
         async def ingest(run: ShardRun) -> bool:
             async with self._slots:
                 try:
-                    return await self._ingest(handle, shard_map, prefix + run.shard_id, run, ())
+                    return await self._ingest(handle, shard_map, prefix + run.shard_id, run, self._indexes_of(handle))
                 except ThemisServerError as error:
                     _log.warning("ingestion.abandoned", shard=run.shard_id, code=error.code)
                     return False
@@ -121,8 +123,15 @@ class RunLoader:
                 await asyncio.to_thread(self._remove, [prefix + shard_id for shard_id in shard_map.groups])
         return [label for (_, label), is_ingested in zip(runs, outcomes, strict=True) if is_ingested]
 
+    def _indexes_of(self, handle: CollectionHandle) -> SetIndexes | None:
+        """Return what the shard's own builder would set. If that came after a first run, it would reject the next."""
+        catalog, number = self._gateway.catalog_sync.catalog, handle.collection.id
+        if (stored := catalog.indexes.get(number)) is None or (collection := catalog.by_id.get(number)) is None:
+            return None
+        return SetIndexes(number, stored.revision, collection.namespace, collection.indexes)
+
     async def _ingest(
-        self, handle: CollectionHandle, shard_map: ShardMap, name: str, run: ShardRun, indexes: Sequence[Index]
+        self, handle: CollectionHandle, shard_map: ShardMap, name: str, run: ShardRun, indexes: SetIndexes | None
     ) -> bool:
         if (run.size_bytes < RUN_BYTES_MIN and not self._ingests_small_runs) or run.largest_bytes > _ROW_BYTES_MAX:
             return False
@@ -130,8 +139,7 @@ class RunLoader:
         purpose = NewEntities(
             run.size_bytes, shard_map.ranges_since[group], handle.catalog_revision, revision_of(collection)
         )
-        provisional = SetIndexes(collection.id, PROVISIONAL, collection.namespace, tuple(indexes)) if indexes else None
-        return await self._ingestion.ingest(group, name, OpenIngest(collection.id, run.info, purpose), provisional)
+        return await self._ingestion.ingest(group, name, OpenIngest(collection.id, run.info, purpose), indexes)
 
     async def _write(self, handle: CollectionHandle, key: str, name: str) -> None:
         position: int | None = 0
