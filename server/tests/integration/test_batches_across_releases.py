@@ -108,7 +108,8 @@ class Session:
         with closing(RocksEngine(self.node.data / "data", Role.STATE)) as engine:
             rows = list(map(repr, engine.scan(b"A", b"B")))
             for key, row in engine.scan(b"E", b"F"):
-                rows.append(self.masked(key[-16:].hex(), key, row[:4], values.version_of(row), row[12:]))
+                content = row[12:].replace(b',"load":null}', b"}")  # of an index build; release 0.6 ignores it
+                rows.append(self.masked(key[-16:].hex(), key, row[:4], values.version_of(row), content))
             changes: list[Any] = [events.decode(row) for _, row in engine.scan(b"F", b"G")]
             changes.sort(key=lambda change: (change.collection, change.uuid))  # collections are written concurrently
             rows += [self.masked(change.uuid.hex(), change) for change in changes]
