@@ -95,7 +95,7 @@ export const SCENES = {
     await user.press(/^day-first/);
     await user.expectText("01/02/1990 → 1990-02-01");
   },
-  topology: visit("topology", "shard_008"),
+  topology: visit("topology", "shard_001"),
   async metrics(user) {
     await user.visit("metrics");
     await expect(user.byRole("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);

@@ -45,7 +45,7 @@ test("the page's own node hangs, dies and comes back", async ({ user, cluster })
     "href",
     `${cluster.endpoint(2)}/console/#/topology`,
   );
-  await expect(user.byRole("region", "Shards")).toContainText(/As of \d+ s ago.*shard_008/);
+  await expect(user.byRole("region", "Shards")).toContainText(/As of \d+ s ago.*shard_001/);
   await expect(user.byRole("button", "Drain node-2")).toBeDisabled();
   await user.visit("data/flights");
   await user.expectText(/336,776 \(\d+ s ago\)/);
