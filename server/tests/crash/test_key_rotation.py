@@ -130,7 +130,8 @@ def test_both_keys_are_rotated_under_load_and_a_kill_loses_nothing(
     assert "plaintext: notes.txt" in run("encryption", "status", "--check", status=1)
     (node.data / "notes.txt").unlink()
     node.kill()
-    assert (lock := node.data / "lock").read_text().split()[1:] == [node.endpoint]
+    lock = node.data / "lock"
+    assert lock.read_text().split()[1:] == [node.endpoint]
     files = [file for file in files_below(node.data) if ".json" not in file.suffixes and file != lock]
     assert set(map(data_key_number, files)) == {3}
     model.check(node.start())
