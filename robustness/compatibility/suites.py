@@ -81,6 +81,7 @@ def _run_python(home: Path, selection: Selection) -> Iterator[Outcome]:
     # Warnings are not errors, since a new one breaks no program.
     options += [f"--rootdir={home}", f"--junitxml={report}", "--disable-warnings"]
     options += ["-o", "asyncio_mode=auto", "-o", "asyncio_default_fixture_loop_scope=function"]
+    options += ["--hypothesis-profile=ci"]  # no deadline, as in each release's top conftest.py, which is not staged
     options += [f"--deselect={folder}/{test}" for test in selection.skipped]
     if selection.accepts_any_message:
         options += ["-p", "robustness.compatibility.any_message"]
