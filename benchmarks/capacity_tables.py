@@ -11,7 +11,7 @@ from benchmarks.records import CapacitySize, ScenarioRecord
 from benchmarks.report import NOT_MEASURED
 from benchmarks.tables import UnknownFigureError
 
-SIZES: Final = (CapacitySize(1, 2_000), CapacitySize(1, 20_000), CapacitySize(5, 400), CapacitySize(5, 4_000))
+SIZES: Final = (CapacitySize(1, 2_000), CapacitySize(5, 400))
 """These have a column even without a record."""
 _TERABYTE_MB: Final = 1_000_000
 _STEPS: Final = {
@@ -47,7 +47,7 @@ def measured(results: Mapping[str, ScenarioRecord]) -> str:
         for name, label in (_STEPS | _OTHER_FIGURES).items()
     ]
     rows.append(("measured with", *(report.basis(recorded[size]) if size in recorded else "" for size in sizes)))
-    legend = "Baselines from the same machine are in parentheses, and missed targets in bold. The machines differ."
+    legend = "Baselines from the same machine are in parentheses, and missed targets in bold."
     return report.paragraphs(
         report.table(("step", *map(str, sizes)), rows), legend + report.failures(recorded.values())
     )
