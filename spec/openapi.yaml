@@ -6838,7 +6838,7 @@ components:
         `Idempotency-Replayed: true`. The same key with other content fails with idempotency_key_reused, but detection is
         guaranteed only within one shard and collection, so never reuse a key. Keys are retained for a day by default;
         a namespace that has too many gets quota_exceeded for new ones. A key that is needed only for the retries of one
-        call should be `7e315db0` and 24 random lowercase hex digits: it is never refused, and is kept for up to an hour.
+        call should be `7e315db0` and 24 random lowercase hex digits: it is never refused, but newer ones may evict it.
       required: false
       schema: {type: string, minLength: 1, maxLength: 255, pattern: '^[!-~]+$'}
       example: 5f2c1d0e-8f6b-4d0b-9a57-3a1e6f1c2b3d

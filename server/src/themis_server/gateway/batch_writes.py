@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
-from themis_server.gateway.idempotency_keys import former_key, origin_of, pool_id
+from themis_server.gateway.idempotency_keys import former_key, origin_of, write_pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.records import Records
 from themis_server.gateway.resolve import CollectionHandle, Resolver
@@ -124,7 +124,7 @@ class BatchWriter:
         first = batch.groups[min(batch.groups)].handle.collection
         is_one_namespace = all([prefix.split(":")[3:4] == [first.namespace.lower()] for prefix in prefixes])
         slot = slot_of(first.id) if is_one_namespace else None
-        pool = pool_id(origin_of(batch.key), first.namespace)
+        pool = write_pool_id(origin_of(batch.key), first.namespace)
         stored = await self._records.swap(name, _PLAN, b"", msgspec.msgpack.encode(stages), slot, pool)
         recorded = msgspec.msgpack.decode(stored, type=Stages)
         known = {collection for stage in recorded for component in stage for collection in component}

@@ -12,7 +12,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.commands import ABSENT, key_in_collection, outcome_error
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.generated_keys import GeneratedKeys
-from themis_server.gateway.idempotency_keys import former_key, origin_of, pool_id, uuid_of_idempotency_key
+from themis_server.gateway.idempotency_keys import former_key, origin_of, uuid_of_idempotency_key, write_pool_id
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.retry import is_rejection
@@ -196,7 +196,7 @@ class Entities:
         command = commands.command(
             (write,),
             scoped_key,
-            pool=pool_id(origin_of(key), collection.namespace),
+            pool=write_pool_id(origin_of(key), collection.namespace),
             table_epoch=table_epoch,
             validation=validation,
             catalog_revision=handle.catalog_revision,

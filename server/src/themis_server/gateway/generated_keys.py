@@ -11,7 +11,7 @@ from uuid import uuid4
 import orjson
 
 from themis_server.gateway.commands import CommandBuilder, digest
-from themis_server.gateway.idempotency_keys import origin_of, pool_id
+from themis_server.gateway.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.records import Records
 from themis_server.metadata.catalog import Collection
 from themis_server.schema.generated import generate_value, sequence_of, with_values
@@ -40,7 +40,7 @@ class GeneratedKeys:
                 values[attribute] = generate_value(kind, self._commands.now_ms(), uuid4)
         if values and idempotency_key is not None:
             name = f"generated key\n{idempotency_key}\n{collection.id}"
-            pool = pool_id(origin_of(idempotency_key), collection.namespace)
+            pool = write_pool_id(origin_of(idempotency_key), collection.namespace)
             fingerprint, slot = digest(document.decode()), slot_of(collection.id)
             values = orjson.loads(await self._records.swap(name, fingerprint, b"", orjson.dumps(values), slot, pool))
         return with_values(document, values) if values else document

@@ -46,6 +46,17 @@ def pool_id(origin: KeyOrigin, tenant: str) -> bytes:
     return bytes([origin]) + blake2b(tenant.encode(), digest_size=POOL_ID_BYTES - 1).digest()
 
 
+@lru_cache(maxsize=4096)
+def write_pool_id(origin: KeyOrigin, tenant: str) -> bytes:
+    """Return the pool for the record of a write.
+
+    A pool of `GENERATED` keeps records for an hour, and the leader's clock may jump by that much before a retry.
+    """
+    if origin == KeyOrigin.GENERATED:
+        return pool_id(KeyOrigin.UNKNOWN, f"{tenant}\ngenerated")
+    return pool_id(origin, tenant)
+
+
 def query_pool_id(origin: KeyOrigin, tenant: str) -> bytes:
     """Return the pool for the record of a query. It may run for hours, so entity writes must not evict its record."""
     if origin < KeyOrigin.GENERATED:

@@ -14,7 +14,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.former_keys import FormerKeys
-from themis_server.gateway.idempotency_keys import origin_of, pool_id
+from themis_server.gateway.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.resolve import CollectionHandle
@@ -311,7 +311,7 @@ class WritePath:
                     catalog_revision=handle.catalog_revision,
                     batch=batch,
                     positions=chunk.positions,
-                    pool=pool_id(origin_of(options.idempotency_key), collection.namespace),
+                    pool=write_pool_id(origin_of(options.idempotency_key), collection.namespace),
                 )
                 commands.append((shard_id, command))
             for (shard_id, command), proposed in zip(commands, await self.propose(commands), strict=True):

@@ -30,7 +30,7 @@ class KeyOrigin(IntEnum):
     CALLER = 1
     """A full pool refuses new keys. Those of all the following origins evict their oldest."""
     GENERATED = 2
-    """For the retries of one call. Kept for an hour at most."""
+    """For the retries of one call. Only release 0.6 uses pools of this origin, which keep a record for an hour."""
     UNKNOWN = 3
     """Probably generated, by an SDK that does not mark its keys."""
     UNKNOWN_UUID = 4

@@ -23,7 +23,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
 from themis_server.gateway.context import BACKGROUND, RequestContext
 from themis_server.gateway.former_keys import FormerKeys
-from themis_server.gateway.idempotency_keys import SERVER_POOL, former_key, origin_of, pool_id
+from themis_server.gateway.idempotency_keys import SERVER_POOL, former_key, origin_of, write_pool_id
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.resolve import CollectionHandle
@@ -158,7 +158,7 @@ class _Request:
             return self.options.pool
         written = next((item for item in self.items if item.write.op != WriteOp.CHECK), None)
         namespace = (written or self.items[0]).handle.collection.namespace
-        return pool_id(origin_of(key), namespace if written else f"{namespace}\nchecks")
+        return write_pool_id(origin_of(key), namespace if written else f"{namespace}\nchecks")
 
     @property
     def anchor(self) -> PlacementKey:
