@@ -7,7 +7,7 @@ import io
 import os
 import random
 import signal
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -179,14 +179,27 @@ def test_no_error_log_process_or_file_has_a_secret(node: Node, tenants: Tenants)
         )
     ]
     errors.append(exchange(tenants.port, request("GET", "/version", None, {"Authorization ": session})).body)
-    ann.ok("POST", f"{_uploaded(ann)}/preview", {})
-    processes = [Path(f"/proc/{pid}/{part}") for pid in _family(node.pid) for part in ("cmdline", "environ")]
-    assert len(processes) > 2
+    upload = _uploaded(ann)
+
+    def processes_with_import() -> dict[str, bytes]:
+        """A preview starts its child after the response, and the child soon ends."""
+        if ann.ok("GET", upload)["state"] != "reading":
+            ann.ok("POST", f"{upload}/preview", {})
+        found = _contents(Path(f"/proc/{pid}/{part}") for pid in _family(node.pid) for part in ("cmdline", "environ"))
+        return found if any(b"files.child" in data for data in found.values()) else {}
+
     places = {f"error {number}": error for number, error in enumerate(errors)}
-    for path in (*processes, node.log, *node.data.rglob("*")):
-        with suppress(OSError):  # folders, and what has gone meanwhile
-            places[str(path)] = path.read_bytes()
+    places |= wait_for(processes_with_import, "the child of an import")
+    places |= _contents([node.log, *node.data.rglob("*")])
     assert [name for name, data in places.items() if any(secret in data for secret in secrets)] == []
+
+
+def _contents(paths: Iterable[Path]) -> dict[str, bytes]:
+    contents = {}
+    for path in paths:
+        with suppress(OSError):  # folders, and what has gone meanwhile
+            contents[str(path)] = path.read_bytes()
+    return contents
 
 
 def _family(pid: int) -> list[int]:
