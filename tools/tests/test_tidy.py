@@ -47,7 +47,7 @@ def test_a_file_past_the_limit_is_too_long(plant: Plant) -> None:
         }
     )
 
-    assert found(sizes.check(tree)) == [("a.py", 601), ("src/main/java/Retry.java", 1200), ("src/retry.ts", 1200)]
+    assert found(sizes.check(tree)) == [("a.py", 1001), ("src/main/java/Retry.java", 2000), ("src/retry.ts", 2000)]
 
 
 def test_a_file_of_a_megabyte_is_data(plant: Plant) -> None:
