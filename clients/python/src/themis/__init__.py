@@ -311,7 +311,7 @@ __all__ = [
     "read_as",
 ]
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 
 _MODULES = {
     "_generated.admin": ["Admin", "AsyncAdmin"],
