@@ -32,7 +32,6 @@ type Options struct {
 	PoolSize          *int   `json:"pool_size"`
 	RefreshIntervalMs *int64 `json:"refresh_interval_ms"`
 	Parallel          *int   `json:"parallel"`       // of batches, which this client has not
-	ExactIntegers     bool   `json:"exact_integers"` // always: numbers are kept as they were written
 }
 
 func orElse[T any](given *T, otherwise T) T {

@@ -45,7 +45,6 @@ _FEATURES = (
     "scripts",
     "many_shards",
     "concurrency",
-    "upgrade_hints",
     "change_images",
     "documents",
 )

@@ -101,18 +101,7 @@ cases:
           position: end
           caught_up: true
   steps:
-  - &resume {changes: feed, args: {collection: people, since: {$make: {text: 4001}}, follow: false}}
+  - {changes: feed, args: {collection: people, since: {$make: {text: 4001}}, follow: false}}
   - drain: feed
     value: {items: [{$$subset: {position: whole}}, {$$subset: {position: whole.b}}, {$$subset: {position: whole.b.c}}]}
   wire: {last: {operation: pollChanges, query: {since: null}, body: {since: {$$len: 4001}}}}
-
-- name: an-older-node-gets-a-long-position-in-the-url
-  about: Release 0.4 answers 405 to the POST.
-  requires: {features: [many_shards]}
-  faults:
-  - {match: {operation: pollChanges}, do: {answer: {status: 405, text: "", headers: {Themis-Error: method_not_allowed}}}}
-  - {match: {operation: readChanges}, do: {answer: {status: 200, json: {changes: [], position: end, caught_up: true}}}}
-  steps:
-  - *resume
-  - {drain: feed, value: {items: []}}
-  wire: {last: {operation: readChanges, query: {since: {$$len: 4001}}}}

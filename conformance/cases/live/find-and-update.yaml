@@ -80,16 +80,21 @@ cases:
   - {call: delete_where, args: {collection: users, filter: {age: {$nin: []}}}, error: {code: invalid_body}}
   - {query: RETURN LENGTH(users), rows: [4]}
 
-- name: a-call-chooses-how-arrays-match
-  about: Without a choice, a write fails at a document that matching by elements would keep.
+- name: a-filter-matches-the-elements-of-an-array
+  about: A negation therefore spares a document whose array has the value.
   steps:
-  - {call: count, args: {collection: users, filter: {tags: {$regex: ^AD, $options: i}}, array_matching: elements}, value: 1}
-  - {call: count, args: {collection: users, filter: {tags: admin}, array_matching: whole}, value: 0}
-  - {call: delete_where, args: {collection: users, filter: &others {$nor: [{tags: admin}, {age: 17}]}}, error: {code: query_failed}}
+  - {call: count, args: {collection: users, filter: {tags: {$regex: ^AD, $options: i}}}, value: 1}
+  - {call: update_where, args: {collection: users, filter: {tags: admin}, changes: {inc: {age: 1}}}, value: 1}
   - call: transaction
-    args: {steps: [{op: delete_where, collection: users, filter: *others, array_matching: elements}]}
+    args: {steps: [{op: delete_where, collection: users, filter: {$nor: [{tags: admin}, {age: 17}]}}]}
     value: {attempts: 1, results: [2]}
-  - {call: update_where, args: {collection: users, filter: *others, changes: {inc: {age: 1}}, array_matching: whole}, value: 1}
+  - {query: FOR u IN users SORT u._key RETURN u.age, rows: [37, 17]}
+
+- name: an-sdk-names-the-matching
+  about: A node of release 0.7, which serves during an upgrade, has another default.
+  steps:
+  - {call: count, args: {collection: users, filter: {tags: admin}}, value: 1}
+  wire: {last: {operation: readDocuments, body: {$$subset: {array_matching: elements}}}}
 
 - name: sorts-and-projections-can-be-mappings
   about: The order of a sort's members counts.
@@ -117,14 +122,6 @@ cases:
   - {call: next_value, args: {name: invoice}, value: 1}
   - {call: next_value, args: {name: invoice}, value: 2}
   - {call: next_value, args: {name: order}, value: 1}
-
-- name: an-older-server-is-not-an-empty-result
-  about: The error names the release that is needed.
-  faults:
-  - match: {operation: readDocuments}
-    do: {answer: {status: 404, headers: {Content-Type: application/problem+json}, json: {code: route_not_found, status: 404}}}
-  steps:
-  - {call: find_one, args: {collection: users}, error: {message: {$$contains: "0.5"}}}
 
 - name: a-transaction-sees-its-own-writes
   about: Nobody else sees them before the commit.

@@ -113,13 +113,6 @@ cases:
   - {query: 'FOR p IN people FILTER LOWER(p.name) == "bob" SORT p.age RETURN p.age', rows: [7, 25]}
   - {query: 'FOR p IN people FILTER LOWER(p.name) == "bob" && p.age > 20 RETURN p.age', rows: [25]}
 
-- name: an-expression-is-announced
-  about: A server before release 0.5 rejects the member, and would otherwise index an attribute of that name.
-  judges: sdk
-  steps:
-  - {call: create_index, args: {collection: people, fields: [age, "LOWER(name)"]}, value: {$$subset: {expressions: true}}}
-  wire: {last: {body: {fields: [age, "LOWER(name)"], expressions: true}}}
-
 - name: an-attribute-may-be-named-like-an-expression
   about: With `expressions` false it is indexed as it is.
   steps:

@@ -46,7 +46,6 @@ cases:
   - {id: an-integer-that-a-double-has-not, with: {value: {$int: "9007199254740993"}}}
   - {id: a-list, with: {value: [1, null, [], {}]}}
   - {id: an-object, with: {value: {a: null, "": {b: [1]}}}}
-  client: {exact_integers: true}
   steps:
   - {query: RETURN @it, params: {it: "${with.value}"}, rows: ["${with.value}"]}
 

@@ -1,5 +1,5 @@
 suite: query-retries
-about: A read query is retried when its response is lost. A write query is never resent once it may have arrived.
+about: A query is retried when its response is lost. One that writes is applied once, by its idempotency key.
 defaults:
   collections: {people: document}
   client: {retry: {backoff_base_ms: 1, backoff_max_ms: 5}}
@@ -17,8 +17,21 @@ cases:
   - {query: FOR i IN 1..3 RETURN i * i, rows: [1, 4, 9]}
   wire: {count: {queryAql: 2}, same_header: [x-request-id]}
 
+- name: a-query-that-writes-is-applied-once
+  about: The retry has the same idempotency key.
+  each:
+  - {id: lost-on-the-way-there, with: {do: {close: before}}}
+  - {id: lost-on-the-way-back, with: {do: {close: after_commit}}}
+  - {id: gateway-timeout, with: {do: {answer: {status: 504, text: "<h1>Gateway Timeout</h1>"}, carried_out: true}}}
+  faults: [{match: {operation: queryAql}, do: "${with.do}"}]
+  steps:
+  - {query: "FOR i IN 1..3 INSERT {i} INTO people", rows: []}
+  - wire: {count: {queryAql: 2}, same_header: [idempotency-key]}
+  - {query: RETURN LENGTH(people), rows: [3]}
+
 - name: a-query-that-writes-is-not-sent-twice
-  about: The query may have been partly executed, so the error reports an unknown outcome.
+  about: Without an idempotency key, the error reports an unknown outcome.
+  client: {idempotency_keys: false}
   each:
   - {id: lost-on-the-way-there, with: {do: {close: before}, error: {kind: transport}, written: 0}}
   - {id: lost-on-the-way-back, with: {do: {close: after_commit}, error: {kind: transport}, written: 3}}
@@ -32,7 +45,8 @@ cases:
   - {query: "RETURN [LENGTH(people), @unknown]", params: {unknown: "${unknown}"}, rows: [["${with.written}", true]]}
 
 - name: every-word-that-writes-counts
-  about: The SDK does not parse the query. Any write keyword, in any case or position, prevents a retry.
+  about: The SDK does not parse the query. Any write keyword, in any case or position, prevents a retry without a key.
+  client: {idempotency_keys: false}
   each:
   - {id: insert, with: {query: "INSERT {} INTO people"}}
   - {id: in-lower-case, with: {query: "upsert {_key: 'a'} insert {} update {} in people"}}
@@ -47,6 +61,7 @@ cases:
 
 - name: a-word-that-only-looks-like-one-is-none
   about: Identifiers that merely contain a write keyword do not count.
+  client: {idempotency_keys: false}
   each:
   - {id: a-name, with: {query: LET inserted = 1 RETURN inserted}}
   - {id: a-member, with: {query: "RETURN {last_update: 1}.last_update"}}

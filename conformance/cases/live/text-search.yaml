@@ -64,7 +64,7 @@ cases:
     args: {collection: products, query: wireless, fields: {title: 1, body: 1}, filter: {year: {$gte: 2022}}, facets: [year]}
     value: {$$subset: {total: 1, facets: {year: [{value: 2023, count: 1}]}}}
   - call: search
-    args: {collection: products, query: "", fields: {title: 1}, filter: {tags: audio}, array_matching: elements, facets: [tags], facet_limit: 1}
+    args: {collection: products, query: "", fields: {title: 1}, filter: {tags: audio}, facets: [tags], facet_limit: 1}
     value: {$$subset: {total: 2, hits: {$$len: 2}, facets: {tags: [{value: audio, count: 2}]}}}
 
 - name: highlights-escape-the-markup-of-a-document
@@ -112,12 +112,3 @@ cases:
     args: {collection: products, query: cable, fields: {body: 1}, filter: {year: {$near: 1}}}
     error: {kind: api, status: 400, message: {$$contains: $near}}
   - {call: search, args: {collection: absent, query: cable, fields: {body: 1}}, error: {kind: api, code: collection_not_found, status: 404}}
-
-- name: an-old-server-is-told-from-a-missing-collection
-  about: The response is that of release 0.6, and the error names the release that has the operation.
-  requires: {features: [text_search, upgrade_hints]}
-  faults:
-  - match: {operation: search}
-    do: {answer: {status: 404, headers: {Content-Type: application/problem+json}, json: {code: route_not_found, detail: no operation has this path}}}
-  steps:
-  - {call: search, args: {collection: products, query: cable}, error: {kind: api, status: 404, message: {$$contains: search needs ThemisDB 0.7 or later}}}

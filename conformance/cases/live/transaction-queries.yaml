@@ -117,11 +117,11 @@ cases:
   - {query: RETURN LENGTH(accounts), rows: [13]}
 
 - name: reruns-go-on-without-a-reservation
-  about: Release 0.4 has none.
+  about: A rerun is correct without one, so a failure to reserve is no error.
   faults:
   - {match: {operation: commitTransaction}, times: 2, do: *conflict}
   - match: {operation: beginTransaction}
-    do: &unknown {answer: {status: 404, headers: {Content-Type: application/problem+json}, json: {code: route_not_found, status: 404}}}
+    do: {answer: {status: 500, headers: {Content-Type: application/problem+json}, json: {code: internal, status: 500}}}
   steps:
   - {call: transaction, args: {steps: [{op: delete, collection: accounts, uuid: a}]}, value: {attempts: 3, results: [null]}}
 
@@ -171,15 +171,3 @@ cases:
   steps:
   - {call: transaction, args: {read_only: true, steps: [{op: query, query: RETURN 1}]}, value: {attempts: 2, results: [[1]]}}
   wire: {count: {beginTransaction: 2}}
-
-- name: an-older-server-is-named-as-the-cause
-  about: The statement is never run outside the transaction.
-  each:
-  - {id: statement, with: {operation: queryInTransaction, read_only: false}}
-  - {id: read-only, with: {operation: beginTransaction, read_only: true}}
-  faults: [{match: {operation: "${with.operation}"}, do: *unknown}]
-  steps:
-  - call: transaction
-    args: {read_only: "${with.read_only}", steps: [{op: query, query: *all}]}
-    error: {message: {$$regex: needs ThemisDB 0.5}}
-  wire: {count: {queryAql: 0, commitTransaction: 0}}

@@ -18,7 +18,7 @@ cases:
       - {op: insert, collection: orders, data: {item: lamp}}
     value: {attempts: 1, results: [null, null, null, null, {$$len: 36}]}
     save: {order: results.4}
-  - wire: {count: {commitTransaction: 1, getEntity: 0, putEntity: 0}}
+  - wire: {count: {commitTransaction: 1, putEntity: 0}}
   - {query: "FOR x IN accounts RETURN [x._key, x.n, x.m]", rows: [[a, 1, 5]]}
   - {call: get, args: {model: relational, collection: rows, uuid: r}, value: {v: 1}}
   - {call: get, args: {model: document, collection: orders, uuid: "${order}"}, value: {item: lamp}}
@@ -42,8 +42,7 @@ cases:
 
 - name: cascades-and-defaults-apply-step-by-step
   about: >-
-    With immediate cascades, a parent that is deleted and put again keeps only its later children. A patch sees the
-    defaults of the preceding put.
+    A parent that is deleted and put again keeps only its later children. A patch sees the defaults of the preceding put.
   collections: {cards: document}
   requires: {features: [schemas]}
   steps:
@@ -53,7 +52,6 @@ cases:
   - {query: "INSERT {_key: 'old', account: 'a'} INTO cards", rows: []}
   - call: transaction
     args:
-      cascades: immediate
       steps:
       - {op: put, collection: cards, uuid: before, data: {account: a}}
       - {op: delete, collection: accounts, uuid: a}
@@ -65,8 +63,8 @@ cases:
     any: true
   - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.limits]", rows: [[after, {day: 1}], [patched, {day: 1, week: 5}]]}
 
-- name: no-child-is-lost-without-a-cascade-timing
-  about: Rewriting a parent needs a choice, and a child that is moved after the delete survives.
+- name: deferred-cascades-wait-for-the-commit
+  about: A parent that is put again keeps its children, and a child that is moved after the delete survives.
   collections: {cards: document}
   requires: {features: [schemas]}
   steps:
@@ -74,9 +72,6 @@ cases:
     args: {collection: cards, schema: {}, foreign_keys: [{fields: [account], references: accounts, on_delete: cascade}]}
     any: true
   - {query: "FOR k IN ['x', 'y'] INSERT {_key: k, account: 'a'} INTO cards", rows: []}
-  - call: transaction
-    args: {steps: [{op: delete, collection: accounts, uuid: a}, {op: put, collection: accounts, uuid: a, data: {}}]}
-    error: {code: foreign_key_violation}
   - call: transaction
     args:
       cascades: deferred
@@ -87,7 +82,7 @@ cases:
       - {op: query, query: "RETURN LENGTH(cards)"}
     value: {attempts: 1, results: [null, null, [2]]}
   - call: transaction
-    args: {steps: [{op: delete, collection: accounts, uuid: a}, {op: patch, collection: cards, uuid: x, changes: {account: b}}]}
+    args: {cascades: deferred, steps: [{op: delete, collection: accounts, uuid: a}, {op: patch, collection: cards, uuid: x, changes: {account: b}}]}
     any: true
   - {query: "FOR c IN cards RETURN [c._key, c.account]", rows: [[x, b]]}
 
@@ -113,18 +108,6 @@ cases:
       - {op: insert, collection: accounts, data: {_key: a}}
     value: {attempts: 1, results: [null, null, x, w, a]}
   - {query: "FOR c IN cards SORT c._key RETURN [c._key, c.n]", rows: [[w, 2], [x, 1], [z, 0]]}
-
-- name: a-server-without-modes-gets-the-net-writes
-  about: Release 0.4 rejects the member mode, and the commit is sent again without it with the same key.
-  faults:
-  - match: {operation: commitTransaction}
-    do: {answer: {status: 400, headers: {Content-Type: application/problem+json}, json: {code: invalid_body, status: 400, detail: "the body has the unknown member 'mode'"}}}
-  steps:
-  - call: transaction
-    args: {steps: [{op: delete, model: document, collection: accounts, uuid: a}, {op: put, model: document, collection: accounts, uuid: a, data: {n: 7}}]}
-    value: {attempts: 1, results: [null, null]}
-  - wire: {count: {commitTransaction: 2}, same_header: [idempotency-key]}
-  - {call: get, args: {model: document, collection: accounts, uuid: a}, value: {n: 7}}
 
 - name: steps-beyond-the-limits-are-collapsed
   about: Only the net writes count where no foreign key or default makes the order matter.
@@ -162,14 +145,10 @@ cases:
   about: A stale read would only end in a conflict.
   client: {consistency: eventual}
   steps:
-  - call: transaction
-    args: {steps: [{op: get, model: document, collection: accounts, uuid: a}, {op: batch_get, model: document, collection: accounts, uuids: [b]}, {op: put, model: document, collection: accounts, uuid: c, data: {}}]}
-    value: {attempts: 1, results: [{n: 1}, [{n: 2}], null]}
-  - wire:
-      requests:
-      - {operation: getEntity, query: {consistency: {$$unset_or_matches: strong}}}
-      - {operation: batchGet, query: {consistency: {$$unset_or_matches: strong}}}
-      - {operation: commitTransaction}
+  - {call: transaction, args: {steps: [{op: get, collection: accounts, uuid: a}]}, value: {attempts: 1, results: [{n: 1}]}}
+  - wire: {last: {operation: getEntity, query: {consistency: {$$unset_or_matches: strong}}}}
+  - {call: transaction, args: {steps: [{op: batch_get, collection: accounts, uuids: [b]}]}, value: {attempts: 1, results: [[{n: 2}]]}}
+  - wire: {last: {operation: batchGet, query: {consistency: {$$unset_or_matches: strong}}}}
 
 - name: a-changed-read-runs-the-function-again
   about: Keys that were only read are validated too, so the copy uses the new value.
@@ -246,7 +225,7 @@ cases:
   about: A failed condition is an error of its own kind, and nothing is written.
   each:
   - {id: taken-key, with: {one: {op: exists, collection: accounts, uuid: a}, two: {op: insert, collection: accounts, data: {_key: a}}, type: DuplicateKey}}
-  - {id: not-new, with: {one: {op: put, collection: accounts, uuid: c, data: {}}, two: {op: put, collection: accounts, uuid: c, data: {}, if_none_match: "*"}, type: PreconditionFailed}}
+  - {id: not-new, with: {one: {op: put, collection: accounts, uuid: c, data: {}}, two: {op: insert, collection: accounts, data: {_key: c}}, type: DuplicateKey}}
   - {id: other-version, with: {one: {op: exists, collection: accounts, uuid: c}, two: {op: delete, collection: accounts, uuid: a, if_match: 5}, type: PreconditionFailed}}
   - {id: patch-of-nothing, with: {one: {op: exists, collection: accounts, uuid: a}, two: {op: patch, collection: accounts, uuid: c, changes: {}}, type: EntityNotFound}}
   - {id: patch-after-delete, with: {one: {op: delete, collection: accounts, uuid: a}, two: {op: patch, collection: accounts, uuid: a, changes: {}}, type: EntityNotFound}}
@@ -262,7 +241,7 @@ cases:
   steps:
   - {call: put, args: {model: document, collection: accounts, uuid: a, data: {n: 5}}, any: true, save: {v: version}}
   - call: transaction
-    args: {steps: [{op: patch, collection: accounts, uuid: a, changes: {n: 6}, if_match: "${v}"}, {op: put, collection: accounts, uuid: c, data: {n: 7}, if_none_match: "*"}]}
+    args: {steps: [{op: patch, collection: accounts, uuid: a, changes: {n: 6}, if_match: "${v}"}, {op: put, collection: accounts, uuid: c, data: {n: 7}}]}
     value: {attempts: 1, results: [null, null]}
   - {query: FOR x IN accounts SORT x.n RETURN x.n, rows: [2, 6, 7]}
 
@@ -339,7 +318,7 @@ cases:
 - name: a-commit-advances-the-session
   about: Later replica reads see the commit.
   steps:
-  - {call: transaction, args: {steps: [{op: delete, model: document, collection: accounts, uuid: a}]}, any: true}
+  - {call: transaction, args: {steps: [{op: delete, collection: accounts, uuid: a}]}, any: true}
   - {call: session_token, value: {token: {$$regex: "^(_epoch:[0-9]+,)?shard_[0-9]+:[0-9]+"}}}
 
 - name: limits-are-refused-before-the-commit
@@ -355,7 +334,6 @@ cases:
 
 - name: awkward-keys-and-values-stay-as-they-are
   about: This also holds when the SDK applies a patch locally to a document from a batch.
-  client: {exact_integers: true}
   documents: {odd: {k: {big: {$int: "9007199254740993"}, "\"}": "\\\",{", __proto__: {x: [{}, "]", null]}, o: 1}}}
   steps:
   - call: transaction

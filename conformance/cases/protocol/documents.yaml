@@ -1,6 +1,6 @@
 suite: documents
 about: Edge-case documents are written and read unchanged, whatever their characters, numbers, depth or size.
-defaults: {client: {max_retries: 0, exact_integers: true}}
+defaults: {client: {max_retries: 0}}
 cases:
 - name: put-sends-the-document
   about: The document is sent with the same JSON value, in any serialization.
@@ -65,7 +65,7 @@ cases:
   value: {$$subset: {version: 1000}}
 
 - name: get-reads-integers-exactly
-  about: With exact_integers, an SDK returns integers without loss of precision.
+  about: An SDK returns integers without loss of precision.
   operation: getEntity
   each: *integers
   given: {entities: [{urn: "${urn.a}", doc: "${with.doc}", version: 1000}]}

@@ -96,7 +96,7 @@ cases:
   wire: {nodes: [1, 0]}
 
 - name: an-answer-that-names-no-node-leaves-it-open
-  about: A node of an earlier release does not report its id.
+  about: A proxy may drop the header with the node's id.
   server:
     faults: [{match: {operation: getEntity}, do: {answer: {status: 200, json: {n: 1}, headers: {ETag: '"1000"'}}}}]
   steps:

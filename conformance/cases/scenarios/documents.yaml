@@ -2,7 +2,6 @@ suite: documents
 about: Documents round-trip unchanged.
 defaults:
   server: {nodes: 1, shards: 2}
-  client: {exact_integers: true}
 cases:
 - name: a-document-comes-back-as-it-went-in
   about: Put, then get, is the identity for JSON objects of every kind.

@@ -9,8 +9,8 @@ cases:
   each:
   - {id: packed, with: {before: true, after: true}}
   - {id: plain, with: {before: false, after: false}}
-  - {id: upgraded, with: {before: false, after: true}}
-  - {id: from-an-older-node, with: {before: true, after: false}}
+  - {id: plain-then-packed, with: {before: false, after: true}}
+  - {id: packed-then-plain, with: {before: true, after: false}}
   steps:
   - server: {packing: "${with.before}"}
   - {call: get, args: {urn: "${urn.shard_001.a}"}, value: null}

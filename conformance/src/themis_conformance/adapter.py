@@ -56,7 +56,7 @@ FEATURES: Final = (
     "many_shards",
     "concurrency",
     "draining_close",
-    "upgrade_hints",
+    "version_check",
     "change_images",
     "text_search",
 )

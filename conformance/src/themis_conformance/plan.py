@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
+from themis_conformance import __version__
+
 __all__ = [
     "Action",
     "CannedResponse",
@@ -70,6 +72,7 @@ class NodePlan:
     health: str = "healthy"
     kind: str = "data"
     state: str = "up"
+    version: str = __version__
 
 
 @dataclass(frozen=True)

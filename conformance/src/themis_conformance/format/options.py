@@ -32,7 +32,6 @@ _OPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "user": (),
     "password": (),
     "tls": ("ca_file", "cert_file", "key_file"),
-    "exact_integers": (),
     "record_hooks": (),
     "failing_hooks": (),
     "busy_thread_pool": (),

@@ -82,6 +82,7 @@ def read_label(raw: Any, before: NodePlan, path: str) -> NodePlan:
         fields.one_of("health", ("healthy", "degraded", "down"), before.health) or "",
         fields.one_of("kind", ("data", "read_replica"), before.kind) or "",
         fields.one_of("state", ("joining", "up", "leaving", "down"), before.state) or "",
+        fields.text("version", before.version) or "",
     )
     fields.end()
     return plan

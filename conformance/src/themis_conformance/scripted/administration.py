@@ -342,7 +342,7 @@ class AdminHandlers:
             "state": plan.state,
             "health": plan.health,
             "reasons": [] if plan.health == "healthy" else ["scripted"],
-            "version": "0.2.0",
+            "version": plan.version,
             "reachable": plan.health != "down",
             "replicas": {
                 "voters": sum(number in self._topology.replicas[shard].voters for shard in on),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from themis_conformance import __version__
 from themis_conformance.operations import OPERATIONS
 from themis_conformance.scripted.call import Call, Reply
 from themis_conformance.scripted.topology import ClusterTopology
@@ -54,7 +55,7 @@ class ClusterHandlers:
     def version(self, call: Call) -> Reply:
         """Return the server's version and features."""
         call.query()
-        return Reply.of({"server": "0.2.0", "api": "1.0", "features": _FEATURES})
+        return Reply.of({"server": __version__, "api": "1.0", "features": _FEATURES})
 
     def health(self, call: Call) -> Reply:
         """Report healthy. Cases use fault rules for other states."""

@@ -26,7 +26,7 @@ class ClusterTopology:
 
     Attributes:
         answer_epoch: Overrides the epoch in response headers.
-        packing: Whether the token table is sent packed on request, as since release 0.4.
+        packing: Whether the token table is sent packed on request.
         terms: The Raft term of each shard, which grows when its leader moves.
         claims: Overrides the leader and term that a node reports for a shard.
         held: The last replicated version of each node whose replication is paused.
@@ -111,7 +111,7 @@ class ClusterTopology:
                 "datacenter": plan.datacenter,
                 "rack": plan.rack,
                 "state": plan.state,
-                "version": "0.2.0",
+                "version": plan.version,
                 "health": plan.health,
                 "kind": plan.kind,
             }
