@@ -93,7 +93,7 @@ def _machine(processes: int, keys: Sequence[str]) -> Iterator[_Machine]:
         topology = _balanced_topology(port, processes, folder / "log")
         preload.fill(port, keys)
         with ThemisClient([f"http://{HOST}:{port}"], namespace="bench") as db:
-            db.collection("people").create_index(["email"])
+            db.create_index("people", ["email"])
         port_of = {node["node_id"]: int(node["endpoint"].rpartition(":")[2]) for node in topology["nodes"]}
         leaders = Leaders(
             TokenTable.from_wire(topology["tokens"]), {s["shard_id"]: s["leader"] for s in topology["shards"]}

@@ -45,10 +45,10 @@ def groups(count: int, kinds: Set[int]) -> list[list[int]]:
 
 def verify(db: ThemisClient, count: int, kinds: Set[int]) -> None:
     """Compare the collection's count and a new random sample with what it should hold; raises `ServerError`."""
-    collection, expected = db.collection(NAME), sum(size for _, size in groups(count, kinds))
-    if (found := collection.count()) != expected:
+    expected = sum(size for _, size in groups(count, kinds))
+    if (found := db.collection(NAME).count()) != expected:
         raise ServerError(f"{NAME} has {found:,} documents instead of {expected:,}")
     numbers = random.sample(range(count), min(count, _SAMPLE))
-    for number, stored in zip(numbers, collection.batch_get(map(key, numbers)), strict=True):
+    for number, stored in zip(numbers, db.batch_get("document", NAME, map(key, numbers)), strict=True):
         if stored != (document(number) if number % KINDS in kinds else None):
             raise ServerError(f"{NAME}/{key(number)} is wrong: {str(stored)[:80]}")

@@ -118,7 +118,7 @@ class CapacityOperations:
         keys = [mails.key(n) for kind in self._kinds - kept for n in range(kind, self._count, mails.KINDS)]
         with self.client() as db:
             for start in range(0, len(keys), _DELETES_PER_BATCH):
-                db.collection(mails.NAME).batch_delete(keys[start : start + _DELETES_PER_BATCH]).raise_for_errors()
+                db.batch_delete("document", mails.NAME, keys[start : start + _DELETES_PER_BATCH]).raise_for_errors()
         self._kinds = kept
         return len(keys) * mails.DOCUMENT_BYTES
 

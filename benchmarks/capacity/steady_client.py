@@ -68,7 +68,7 @@ def _run(parent: Connection, endpoints: Sequence[str], mail_count: int) -> None:
             try:
                 if is_write:
                     db.collection(name).put(key, expected)
-                elif db.collection(name).get(key) != expected and expected:
+                elif db.get("document", name, key) != expected and expected:
                     report.wrong_reads.append(f"{name}/{key}")
             except ThemisError as error:
                 report.failures.append(repr(error))

@@ -15,22 +15,24 @@ const ROUND = [
 ];
 
 const [module, url, folder] = process.argv.slice(2);
-const { MongoClient, ThemisClient } = await import(module);
+const { MongoClient, connect } = await import(module);
 const isMongoDb = url.startsWith("mongodb:");
-const database = isMongoDb
-  ? new MongoClient(url).db("bench")
-  : new ThemisClient(url, { datetimes: "milliseconds", decimals: "number", bytes: "base64" });
+const database = isMongoDb ? new MongoClient(url).db("bench") : connect(url);
 
-function themisdb(handle) {
+function themisdb(name) {
+  const { client } = database;
+  const keys = (rows) => rows.map((row) => row._key);
+  const entries = (rows) => rows.map((row) => [row._key, row]);
   return {
-    putMany: async (rows) => (await handle.putMany(rows)).written,
-    batchPut: async (rows) => (await handle.batchPut(rows.map((row) => [row._key, row]))).ok.length,
-    batchGet: async (rows) => (await handle.batchGet(rows.map((row) => row._key))).ok.length,
-    batchDelete: async (rows) => (await handle.batchDelete(rows.map((row) => row._key))).ok.length,
+    putMany: (rows) => database.collection(name).putMany(rows),
+    batchPut: async (rows) => (await client.batchPut("document", name, entries(rows))).ok.length,
+    batchGet: async (rows) => (await client.batchGet("document", name, keys(rows))).ok.length,
+    batchDelete: async (rows) => (await client.batchDelete("document", name, keys(rows))).ok.length,
   };
 }
 
-function mongodb(handle) {
+function mongodb(name) {
+  const handle = database.collection(name);
   const byKey = (rows) => ({ _id: { $in: rows.map((row) => row._id) } });
   const replace = (row) => ({ replaceOne: { filter: { _id: row._id }, replacement: row, upsert: true } });
   return {
@@ -49,7 +51,7 @@ function read(data) {
 
 const orders = read("orders");
 for await (const name of createInterface(process.stdin)) {
-  const operations = (isMongoDb ? mongodb : themisdb)(database.collection(name));
+  const operations = (isMongoDb ? mongodb : themisdb)(name);
   // insertMany adds an _id to each event.
   const loaded = { orders, events: read("events") };
   for (const [operation, data] of ROUND) {

@@ -16,7 +16,7 @@ from typing import Any
 
 from pymongo import MongoClient, ReplaceOne
 
-from themis import ThemisClient
+import themis
 
 _END = "-- end of the answer --"
 
@@ -26,7 +26,6 @@ Operations = dict[str, Callable[[Documents], int]]
 
 _ROUND = (
     ("put_many", "orders"),
-    ("put_many with the recommended options", "orders"),
     ("batch_put", "orders"),
     ("batch_get", "orders"),
     ("batch_delete", "orders"),
@@ -35,21 +34,18 @@ _ROUND = (
 
 
 def _themisdb(url: str, name: str) -> Operations:
-    default = ThemisClient(url).collection(f"{name}_default")
-    handle = ThemisClient(url, datetimes="milliseconds", decimals="exact").collection(name)
+    db = themis.connect(url)
+    client = db.client
     return {
-        "put_many": lambda rows: default.put_many(rows).written,
-        "put_many with the recommended options": lambda rows: handle.put_many(rows).written,
-        "batch_put": lambda rows: len(handle.batch_put({row.pop("_key"): row for row in rows}).ok),
-        "batch_get": lambda rows: len(handle.batch_get([row["_key"] for row in rows]).ok),
-        "batch_delete": lambda rows: len(handle.batch_delete([row["_key"] for row in rows]).ok),
+        "put_many": db.collection(name).put_many,
+        "batch_put": lambda rows: len(client.batch_put("document", name, {row.pop("_key"): row for row in rows}).ok),
+        "batch_get": lambda rows: len(client.batch_get("document", name, [row["_key"] for row in rows]).ok),
+        "batch_delete": lambda rows: len(client.batch_delete("document", name, [row["_key"] for row in rows]).ok),
     }
 
 
 def _mongodb(url: str, name: str) -> Operations:
-    database = MongoClient[Any](url).bench
-    default, handle = database[f"{name}_default"], database[name]
-    default.drop()
+    handle = MongoClient[Any](url).bench[name]
 
     def by_key(rows: Documents) -> dict[str, Any]:
         return {"_id": {"$in": [row["_id"] for row in rows]}}
@@ -58,8 +54,7 @@ def _mongodb(url: str, name: str) -> Operations:
         return handle.bulk_write([ReplaceOne({"_id": row.pop("_id")}, row, upsert=True) for row in rows]).matched_count
 
     return {
-        "put_many": lambda rows: len(default.insert_many(rows).inserted_ids),
-        "put_many with the recommended options": lambda rows: len(handle.insert_many(rows).inserted_ids),
+        "put_many": lambda rows: len(handle.insert_many(rows).inserted_ids),
         "batch_put": replace,
         "batch_get": lambda rows: len(handle.find(by_key(rows)).to_list()),
         "batch_delete": lambda rows: handle.delete_many(by_key(rows)).deleted_count,

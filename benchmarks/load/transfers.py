@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 from benchmarks import process
 from benchmarks.figures import Series
 from benchmarks.servers import ServerError
-from themis import AsyncThemisClient, AsyncTransaction, ThemisError
+from themis import AsyncDatabaseTransaction, AsyncThemisClient, ThemisError
 
 BALANCE: Final = 1000
 _NAMESPACE: Final = "bench"
@@ -78,11 +78,11 @@ class Bank:
         """An `Action`: one transaction with its reads."""
         pair, amount, attempts = self.draw_pair(chance), chance.randint(1, 100), 0
 
-        async def move(tx: AsyncTransaction) -> None:
+        async def move(tx: AsyncDatabaseTransaction) -> None:
             nonlocal attempts
             attempts += 1
             accounts = tx.collection(self.collection)
-            for key, account, change in zip(pair, await accounts.batch_get(pair), (-amount, amount), strict=True):
+            for key, account, change in zip(pair, await accounts.get_many(pair), (-amount, amount), strict=True):
                 if account is None:
                     raise ServerError(f"the account {key} is missing")
                 await accounts.put(key, {"balance": account["balance"] + change})

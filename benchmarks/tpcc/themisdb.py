@@ -17,7 +17,7 @@ from benchmarks.tpcc.data import DISTRICTS, PRIMARY_KEYS, SECONDARY_INDEXES, Row
 from benchmarks.tpcc.inputs import Terminal
 from benchmarks.tpcc.interactive import UnknownItemError
 from benchmarks.tpcc.transactions import MIX, NEW_ORDER, PAYMENT, Form, Profile
-from themis import AsyncThemisClient, AsyncTransaction, QueryError, ThemisClient
+from themis import AsyncDatabaseTransaction, AsyncThemisClient, QueryError, ThemisClient
 
 # Document keys have no order, so a range of a primary key needs an index.
 _INDEXES: Final = {**SECONDARY_INDEXES, "new_order": ("w", "d", "o"), "order_line": ("w", "d", "o")}
@@ -103,7 +103,7 @@ class ThemisSystem:
     async def run_transaction(self, db: AsyncThemisClient, form: Form, profile: Profile, entered: Row) -> None:
         """Run one transaction until it commits, or rolls back as intended."""
 
-        async def attempt(tx: AsyncTransaction) -> None:
+        async def attempt(tx: AsyncDatabaseTransaction) -> None:
             self.attempts[form, profile] += 1
             await profile.interactive(tx, **entered)
 

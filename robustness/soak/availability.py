@@ -25,7 +25,7 @@ from robustness.soak.availability_report import REPORT_FILE, AvailabilityReport,
 from robustness.soak.events import UPGRADE, Event, wait_recovered
 from robustness.soak.open_loop import OpenLoop
 from robustness.undo import Undo
-from themis import AsyncThemisClient, ThemisClient, ThemisError
+from themis import ThemisClient, ThemisError, connect_async
 from tools import ports, previous, tree
 from tools.cluster import forming
 from tools.cluster.state import ClusterError
@@ -104,8 +104,8 @@ def _cluster(program: str, report: AvailabilityReport, log_prefix: Path) -> Iter
 
 
 async def _saturate(event: Event, context: FaultContext, report: AvailabilityReport) -> None:
-    async with AsyncThemisClient(context.cluster.endpoints) as db:
-        await db.create_collection("saturation", "document")
+    async with connect_async(context.cluster.endpoints) as db:
+        await db.admin.create_collection("saturation", "document")
         collection, stop, load = db.collection("saturation"), asyncio.Event(), OpenLoop(report.rate_per_s)
         sending = asyncio.create_task(load.saturate(collection, _CALLS_IN_FLIGHT, stop))
         try:
@@ -116,11 +116,11 @@ async def _saturate(event: Event, context: FaultContext, report: AvailabilityRep
             calls = await sending
         for one in (calls, await load.verify(collection)):
             report.verdicts.append(replace(one, checker=f"{event.name}, saturated: {one.checker}"))
-        await db.drop_collection("saturation")  # its data would slow the recovery from later events
+        await db.admin.drop_collection("saturation")  # its data would slow the recovery from later events
 
 
 async def _measure(event: Event, context: FaultContext, load: OpenLoop, report: AvailabilityReport) -> None:
-    async with AsyncThemisClient(context.cluster.endpoints) as db:
+    async with connect_async(context.cluster.endpoints) as db:
         collection, stop, recovery_s = db.collection(_COLLECTION), asyncio.Event(), 0.0
         began_at = datetime.now(UTC)
         sending = asyncio.create_task(load.send(collection, stop))

@@ -13,7 +13,7 @@ from typing import Any, Final
 import msgspec
 
 from robustness.checkers import Verdict, verdict
-from themis import AsyncCollectionHandle, ThemisError
+from themis import AsyncDocumentCollection, ThemisError
 
 LATENCY_S_MAX: Final = 1.0
 
@@ -40,7 +40,7 @@ class OpenLoop:
         self._acknowledged: list[str] = []
         self._problems: list[str] = []
 
-    async def send(self, collection: AsyncCollectionHandle[Any], stop: asyncio.Event) -> list[RequestOutcome]:
+    async def send(self, collection: AsyncDocumentCollection[Any], stop: asyncio.Event) -> list[RequestOutcome]:
         """Send until `stop` is set, and wait for all responses."""
         now_s = asyncio.get_running_loop().time
         began_s = now_s()
@@ -60,7 +60,7 @@ class OpenLoop:
             requests += [asyncio.create_task(timed(number)) for number in range(len(requests), due)]
         return await asyncio.gather(*requests)
 
-    async def saturate(self, collection: AsyncCollectionHandle[Any], callers: int, stop: asyncio.Event) -> Verdict:
+    async def saturate(self, collection: AsyncDocumentCollection[Any], callers: int, stop: asyncio.Event) -> Verdict:
         """Keep `callers` calls in flight until `stop` is set. They may be late, but must not fail."""
         failures: list[str] = []
 
@@ -77,24 +77,28 @@ class OpenLoop:
         total = sum(await asyncio.gather(*[caller() for _ in range(callers)]))
         return verdict(f"{callers} calls in flight", failures, total)
 
-    async def verify(self, collection: AsyncCollectionHandle[Any]) -> Verdict:
+    async def verify(self, collection: AsyncDocumentCollection[Any]) -> Verdict:
         """Judge the reads since the last call, and read back every write that was ever acknowledged."""
         problems, self._problems = self._problems, []
-        stored = zip(self._acknowledged, await collection.batch_get(self._acknowledged), strict=True)
-        problems += [f"the acknowledged write of {key} is lost" for key, found in stored if found != _document(key)]
+        stored = zip(self._acknowledged, await collection.get_many(self._acknowledged), strict=True)
+        problems += [f"the acknowledged write of {key} is lost" for key, found in stored if not _is_intact(key, found)]
         return verdict("acknowledged writes", problems, len(self._acknowledged))
 
-    async def _write(self, collection: AsyncCollectionHandle[Any]) -> None:
+    async def _write(self, collection: AsyncDocumentCollection[Any]) -> None:
         key = str(uuid.uuid4())
         await collection.put(key, _document(key))
         self._acknowledged.append(key)
 
-    async def _read(self, collection: AsyncCollectionHandle[Any]) -> None:
+    async def _read(self, collection: AsyncDocumentCollection[Any]) -> None:
         # Not a recent key: during an outage, those are all in the shards that still work.
         key = random.choice(self._acknowledged)
-        if await collection.get(key) != _document(key):
+        if not _is_intact(key, await collection.get(key)):
             self._problems.append(f"a read missed the acknowledged write of {key}")
 
 
 def _document(key: str) -> dict[str, str]:
     return {"text": key * 28}
+
+
+def _is_intact(key: str, found: dict[str, Any] | None) -> bool:
+    return found is not None and {name: found[name] for name in found.keys() - {"_key", "_rev"}} == _document(key)

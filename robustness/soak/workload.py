@@ -50,7 +50,7 @@ class SoakWorkload:
         db.create_collection("accounts", "document", change_images=True)
         db.collection("accounts").put_many({f"a{number}": {"balance": _BALANCE} for number in range(_ACCOUNTS)})
         self._notes.put_many(self._expected)
-        self._notes.create_index(["topic"])
+        db.create_index("notes", ["topic"])
 
     def send(self, rate_per_s: float, stop: threading.Event) -> None:
         """Run operations at up to the given rate."""
@@ -88,7 +88,7 @@ class SoakWorkload:
                 problems.append("the feed's copy differs from the accounts")
                 break
             time.sleep(1)
-        stored = zip(self._expected.items(), self._notes.batch_get(list(self._expected)), strict=True)
+        stored = zip(self._expected.items(), self._db.batch_get("document", "notes", list(self._expected)), strict=True)
         problems += [f"{key} differs from its last write" for (key, note), found in stored if found != note]
         problems += [f"no {name} succeeded" for name in self._operations if not self.counts[name]]
         succeeded = sum(self.counts[name] for name in self._operations)
@@ -101,7 +101,7 @@ class SoakWorkload:
 
     def _read(self) -> None:
         key = f"n{self._random.randrange(_NOTES)}"
-        found = self._notes.get(key)
+        found = self._db.get("document", "notes", key)
         if found != self._expected.get(key, found):
             self._problems.append(f"a read of {key} missed its last write")
 
@@ -124,9 +124,9 @@ class SoakWorkload:
     def _transfer(self) -> None:
         keys = [f"a{number}" for number in self._random.sample(range(_ACCOUNTS), 2)]
 
-        def transfer(tx: themis.Transaction) -> None:
+        def transfer(tx: themis.DatabaseTransaction) -> None:
             accounts = tx.collection("accounts")
-            for key, account, amount in zip(keys, accounts.batch_get(keys), (-1, 1), strict=True):
+            for key, account, amount in zip(keys, accounts.get_many(keys), (-1, 1), strict=True):
                 accounts.put(key, {"balance": (account or {})["balance"] + amount})
 
         self._db.run_transaction(transfer)

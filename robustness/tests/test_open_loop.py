@@ -29,7 +29,7 @@ class StalledCollection:
     async def get(self, key: str) -> object:
         return self.documents.get(key)
 
-    async def batch_get(self, keys: list[str]) -> list[object]:
+    async def get_many(self, keys: list[str]) -> list[object]:
         return list(map(self.documents.get, keys))
 
 

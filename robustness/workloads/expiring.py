@@ -61,7 +61,7 @@ class ExpiryWorkload:
 
     async def _put(self, client: TransactionClient, _: list[Step]) -> None:
         pair = {f"expired-{self._written}": {"seen": _PAST}, f"kept-{self._written}": {"seen": _FUTURE}}
-        (await client.db.collection(self._collection).batch_put(pair)).raise_for_errors()
+        (await client.db.batch_put(MODEL, self._collection, pair)).raise_for_errors()
         self._written += 1
 
     async def judge(self, db: AsyncThemisClient, timeout_s: float) -> Verdict:

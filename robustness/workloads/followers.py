@@ -54,7 +54,7 @@ class Follower:
 
 
 class CartWorkload:
-    """Transactions that create, replace and delete a few named entities without reading them."""
+    """Transactions that create, replace and delete a few named entities."""
 
     def __init__(self, collection: str) -> None:
         self._collection = collection

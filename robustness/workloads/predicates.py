@@ -17,7 +17,7 @@ from uuid import UUID
 from robustness.history import ReadRange, Step, WriteRow
 from robustness.workloads.callers import result_of, urn_of
 from robustness.workloads.transactions import Method, TransactionClient
-from themis import AsyncThemisClient, AsyncTransaction, ThemisError
+from themis import AsyncDatabaseTransaction, AsyncThemisClient, ThemisError
 
 _WEIGHTS: Final = (1, 10, 2, 1)
 """The weights of the groups. One is hot, because a cycle needs transactions that write where others read."""
@@ -112,7 +112,7 @@ class PredicateWorkload:
             rng.shuffle(program)
             program.insert(0, self._draw_read(rng))  # an early read has the most time to become stale
 
-            async def attempt(tx: AsyncTransaction) -> None:
+            async def attempt(tx: AsyncDatabaseTransaction) -> None:
                 steps.clear()
                 for action in program:
                     if isinstance(action, _Read):
@@ -120,11 +120,11 @@ class PredicateWorkload:
                         continue
                     document = self._write(action, rng, steps)
                     if rng.random() < 0.5:
-                        await tx.query(f"{action.operation} @row IN `{self.collection}`", row=document)
+                        await tx.query(f"{action.operation} @row IN `{self.collection}`", {"row": document})
                     elif action.operation == "REMOVE":
-                        await tx.delete("graph", self.collection, action.key)
+                        await tx.collection(self.collection).delete(action.key)
                     else:
-                        await tx.put("graph", self.collection, action.key, document)
+                        await tx.collection(self.collection).put(action.key, document)
 
             await client.db.run_transaction(attempt, max_attempts=rng.choice((1, None)))
 
@@ -146,7 +146,7 @@ class PredicateWorkload:
             steps[:] = [read.step(before), *steps, read.step(after)]
 
     async def _report(self, client: TransactionClient, steps: list[Step]) -> None:
-        async def attempt(tx: AsyncTransaction) -> None:
+        async def attempt(tx: AsyncDatabaseTransaction) -> None:
             for _ in range(3):
                 read = self._draw_read(client.rng)
                 steps.append(read.step(await tx.query(read.text, read.params)))

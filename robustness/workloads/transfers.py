@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from robustness.history import Audit, Step, Transfer
 from robustness.workloads.transactions import Method, TransactionClient
-from themis import AsyncThemisClient, AsyncTransaction
+from themis import AsyncDatabaseTransaction, AsyncThemisClient
 
 _OPENING_BALANCE: Final = 1000
 _AMOUNT_MAX: Final = 100
@@ -49,7 +49,7 @@ class BankWorkload:
     async def open(self, db: AsyncThemisClient) -> None:
         """Create the accounts."""
         documents = {key: {"balance": balance} for key, balance in self.opening.items()}
-        (await db.collection(self._accounts).batch_put(documents)).raise_for_errors()
+        await db.collection(self._accounts).put_many(documents)
 
     def _draw(self, client: TransactionClient, steps: list[Step]) -> Transfer:
         source, target = client.rng.sample(list(self.opening), 2)
@@ -60,7 +60,7 @@ class BankWorkload:
     async def _transfer_by_transaction(self, client: TransactionClient, steps: list[Step]) -> None:
         transfer = self._draw(client, steps)
 
-        async def move(tx: AsyncTransaction) -> None:
+        async def move(tx: AsyncDatabaseTransaction) -> None:
             accounts = tx.collection(self._accounts)
             for key, change in ((transfer.source, -transfer.amount), (transfer.target, transfer.amount)):
                 await accounts.patch(key, {"balance": _balance(await accounts.get(key)) + change})
@@ -80,8 +80,8 @@ class BankWorkload:
         await client.write_by_query(_TRANSFER, {"@accounts": self._accounts, "@receipts": self._receipts, **params})
 
     async def _audit_by_transaction(self, client: TransactionClient, steps: list[Step]) -> None:
-        async def read(tx: AsyncTransaction) -> Audit:
-            return Audit(tuple(map(_balance, await tx.collection(self._accounts).batch_get(self.opening))))
+        async def read(tx: AsyncDatabaseTransaction) -> Audit:
+            return Audit(tuple(map(_balance, await tx.collection(self._accounts).get_many(self.opening))))
 
         # With retries, because a single attempt conflicts with any transfer.
         steps.append(await client.db.run_transaction(read))
@@ -92,7 +92,7 @@ class BankWorkload:
 
     async def _audit_by_batch(self, client: TransactionClient, steps: list[Step]) -> None:
         db = client.db.with_options(consistency="snapshot")
-        steps.append(Audit(tuple(map(_balance, await db.collection(self._accounts).batch_get(self.opening)))))
+        steps.append(Audit(tuple(map(_balance, await db.collection(self._accounts).get_many(self.opening)))))
 
 
 def _balance(account: Mapping[str, Any] | None) -> int:

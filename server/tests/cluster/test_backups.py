@@ -25,7 +25,7 @@ _ACCOUNTS = [f"a{number}" for number in range(24)]
 def _transfer_until(stop: threading.Event, endpoints: list[str]) -> None:
     def transfer(tx) -> None:
         for key, amount in zip(random.sample(_ACCOUNTS, 2), (-1, 1), strict=True):
-            tx.put("document", "accounts", key, {"balance": tx.get("document", "accounts", key)["balance"] + amount})
+            tx.collection("accounts").put(key, {"balance": tx.collection("accounts").get(key)["balance"] + amount})
 
     with ThemisClient(endpoints, namespace="bank") as db:
         while not stop.is_set():

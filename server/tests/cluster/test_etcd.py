@@ -102,7 +102,7 @@ def test_a_cluster_on_etcd_outlives_a_node_and_does_without_etcd_for_a_while(on_
     assert set(seen) == {200}
     with ThemisClient([node.endpoint for node in others], namespace="app") as db:
         query = "FOR d IN load FILTER d._key == @key RETURN d.a"
-        assert db.run_transaction(lambda tx: tx.query(query, key=name[-36:]), read_only=True) == [1]
+        assert db.run_transaction(lambda tx: tx.query(query, {"key": name[-36:]}), read_only=True) == [1]
     body, headers = {"query": "INSERT {} INTO load RETURN NEW._key", "namespace": "app"}, keyed()
     once, again = [cluster.ask(node, "POST", "/query/aql", json=body, headers=headers) for node in others]
     assert once.json()["results"] == again.json()["results"]

@@ -117,7 +117,7 @@ def test_batches_counts_and_single_reads_take_the_level_and_listings_and_writes_
     assert snapshot.count_collection("things").count == 30
     assert cluster.get(cluster.nodes[1], urn(3), consistency="snapshot").json() == {"n": 3}
     with pytest.raises(ApiError, match="use an AQL query"):
-        list(snapshot.collection("things"))
+        list(snapshot.iterate("things"))
     with pytest.raises(ApiError, match="a query that writes cannot run with consistency=snapshot"):
         snapshot.query("FOR t IN things REMOVE t IN things")
 
@@ -129,8 +129,8 @@ def test_a_bank_has_its_total_in_every_snapshot_while_transactions_go_on(db: The
     def transfer(number: int) -> None:
         def move(tx: Any) -> None:
             for name, amount in zip(Random(number).sample(names, 2), (-7, 7), strict=True):
-                tx.put(
-                    "document", "accounts", name, {"balance": tx.get("document", "accounts", name)["balance"] + amount}
+                tx.collection("accounts").put(
+                    name, {"balance": tx.collection("accounts").get(name)["balance"] + amount}
                 )
 
         db.run_transaction(move)

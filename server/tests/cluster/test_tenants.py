@@ -105,7 +105,7 @@ def clients(cluster, *, with_kills=False):
 
     def in_transaction(db, name, _):
         with db.transaction() as tx:
-            tx.put("document", "counters", name, {"n": tx.get("document", "counters", name)["n"] + 1})
+            tx.collection("counters").put(name, {"n": tx.collection("counters").get(name)["n"] + 1})
 
     increments = {
         "a": lambda db, name, seen: db.put("document", "counters", name, {"n": seen + 1}),

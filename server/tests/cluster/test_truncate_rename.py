@@ -56,7 +56,7 @@ def assert_found(db, name, keys):
 def test_indexes_and_schema_work_after_a_rename_and_a_truncate(db):
     users, people = db.collection("users"), db.collection("people")
     users.put_many([{"_key": f"k{n}", **user(n)} for n in range(1000)])
-    users.set_schema({"required": ["email"]})
+    db.set_schema("users", {"required": ["email"]})
     for field, options in {
         "email": {"unique": True},
         "team": {"scope": "global"},
@@ -66,18 +66,18 @@ def test_indexes_and_schema_work_after_a_rename_and_a_truncate(db):
         "embedding": {"type": "vector", "dimensions": 2},
         "seen": {"type": "ttl", "expire_after_s": 1},
     }.items():
-        users.create_index([field], wait=True, **options)
+        db.create_index("users", [field], wait=True, **options)
     assert_found(db, "users", ["k7"])
 
-    users.rename("people")
-    assert people.get("k7") == user(7)
+    db.rename_collection("users", "people")
+    assert db.get("document", "people", "k7") == user(7)
     assert_found(db, "people", ["k7"])
     users.put("other", user(7))
     assert_found(db, "users", ["other"])
 
-    people.truncate()
+    db.truncate_collection("people")
     assert_found(db, "people", [])
-    until(lambda: [index.state for index in people.list_indexes()] == ["ready"] * 7, "the indexes")
+    until(lambda: [index.state for index in db.list_indexes("people")] == ["ready"] * 7, "the indexes")
     people.put("new", user(7))
     assert_found(db, "people", ["new"])
     assert code_of(people.put, "again", user(7)) == "unique_violation"
@@ -86,7 +86,9 @@ def test_indexes_and_schema_work_after_a_rename_and_a_truncate(db):
     until(lambda: people.count() == 1, "the expiry")
 
 
-@pytest.mark.parametrize("change", [lambda users: users.truncate(), lambda users: users.rename("people")])
+@pytest.mark.parametrize(
+    "change", [lambda db: db.truncate_collection("users"), lambda db: db.rename_collection("users", "people")]
+)
 @pytest.mark.parametrize(
     "read", [lambda tx: tx.collection("users").get("a"), lambda tx: list(tx.query("FOR u IN users RETURN u"))]
 )
@@ -97,7 +99,7 @@ def test_a_transaction_that_has_read_the_collection_does_not_commit(db, change, 
         tx = stack.enter_context(db.transaction())
         read(tx)
         tx.collection("log").put("second", {})
-        change(db.collection("users"))
+        change(db)
         assert code_of(stack.close) in ("transaction_conflict", "collection_not_found")
     assert db.collection("log").count() == 1
 
@@ -134,7 +136,7 @@ def keys_of(db, name):
 
 def test_a_truncate_keeps_exactly_the_writes_after_one_moment(db):
     with writing(db) as acknowledged:
-        db.collection("users").truncate()
+        db.truncate_collection("users")
         later = [len(keys) + 1 for keys in acknowledged]
     stored = keys_of(db, "users")
     for keys, first in zip(acknowledged, later, strict=True):
@@ -146,7 +148,7 @@ def test_a_truncate_keeps_exactly_the_writes_after_one_moment(db):
 def test_a_rename_loses_no_acknowledged_write_although_nodes_are_killed(cluster, db):
     with writing(db) as acknowledged:
         cluster.kill(cluster.nodes[0])
-        db.collection("users").rename("people")
+        db.rename_collection("users", "people")
     for node in cluster.nodes[1:]:
         cluster.kill(node)
     with ThreadPoolExecutor(5) as pool:

@@ -250,7 +250,7 @@ class Scenario:
         )
         with db.transaction() as transaction:
             for key in "ab":
-                transaction.put("document", "people", key, {"mail": key, "secret": TEXTS["transaction"]})
+                transaction.collection("people").put(key, {"mail": key, "secret": TEXTS["transaction"]})
         db.save_query("saved", f"RETURN '{TEXTS['saved query']}'")
         for _ in range(3):  # into the hot set
             assert db.get("document", "people", TEXTS["key"])

@@ -112,7 +112,7 @@ def test_defaults_count_against_the_quota_before_they_are_published(db: ThemisCl
 
     outcome = change(db, requiring("notes", "x" * 10_000))
 
-    assert (outcome.state, db.collection("users").get("0")) == ("failed", {})
+    assert (outcome.state, db.get("document", "users", "0")) == ("failed", {})
     assert "stored_bytes" in str(outcome.error)
 
 
@@ -152,7 +152,7 @@ def test_a_schema_that_was_set_without_a_backfill_gets_one(db: ThemisClient) -> 
     assert change(db, wanted).state == "done"
 
     assert db.get_schema("users").state == "valid"
-    assert [db.collection("users").get(key) for key in ("ann", "bob")] == [{"price": 1, "team": "all"}, {"team": None}]
+    assert [db.get("document", "users", key) for key in ("ann", "bob")] == [{"price": 1, "team": "all"}, {"team": None}]
 
 
 @pytest.mark.full

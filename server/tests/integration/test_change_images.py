@@ -64,7 +64,7 @@ def test_imports_batches_queries_and_expiry_are_recorded(cluster, db, tmp_path):
     since = now(db)
     (tmp_path / "orders.jsonl").write_text('{"_key": "a", "n": 1}\n')
     themis(cluster, db, "import", tmp_path / "orders.jsonl", "--collection", "orders", "--yes")
-    db.collection("orders").batch_put([("a", {"n": 2}), ("a", {"n": 3})])
+    db.batch_put("document", "orders", [("a", {"n": 2}), ("a", {"n": 3})])
     db.query("UPSERT {n: 3} INSERT {} UPDATE {n: 4} IN orders")
     db.query("UPDATE 'a' WITH {n: 5} IN orders")
     db.create_index("orders", ["n"], type="ttl", expire_after_s=1)

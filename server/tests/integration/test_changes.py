@@ -106,10 +106,10 @@ def test_every_way_of_deleting_names_the_key(db: ThemisClient, model: Any) -> No
     things = db.collection(name(), model=model)
     document = {"_from": "v/a", "_to": "v/b"} if model == "graph" else {"n": 1}
     things.put_many({key: document for key in ("single", "batch", "query ü")})
-    unnamed = things.insert(document)
+    unnamed = db.insert(model, things.name, document)
     with things.changes(follow=True, types=["delete"]) as feed:
         things.delete("single")
-        things.batch_delete(["batch"]).raise_for_errors()
+        db.batch_delete(model, things.name, ["batch"]).raise_for_errors()
         db.query("FOR d IN @@c REMOVE d IN @@c", {"@c": things.name})
         assert {next(feed).key for _ in range(4)} == {"single", "batch", "query ü", unnamed}
 
@@ -118,7 +118,7 @@ def test_an_expired_document_is_a_delete_with_its_key(db: ThemisClient) -> None:
     sessions = db.collection(name())
     sessions.put("alice", {"at": 1})
     with sessions.changes() as feed:
-        sessions.create_index(["at"], type="ttl", expire_after_s=1)
+        db.create_index(sessions.name, ["at"], type="ttl", expire_after_s=1)
         change = next(feed)
     assert (change.type, change.key) == ("delete", "alice")
 

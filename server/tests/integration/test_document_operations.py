@@ -306,5 +306,5 @@ def test_a_transaction_sees_its_updates_and_validates_what_it_missed(items):
 
     items.client.call("commitTransaction", {"operations": writes, "reads": reads, "mode": "sequential"}, expect=200)
 
-    assert items.db.collection("items").get("a") == {"n": 3}
+    assert items.db.get("document", "items", "a") == {"n": 3}
     items.client.call("commitTransaction", {"operations": [], "reads": [missed]}, expect="transaction_conflict")

@@ -217,4 +217,4 @@ def test_the_export_of_an_empty_collection_is_imported_on_request(form: str, db:
 
     done = ended(db, db.start_import(file, f"nothing_{form}"))
 
-    assert (done.state, done.error, list(db.collection(f"nothing_{form}"))) == ("done", None, [])
+    assert (done.state, done.error, list(db.collection(f"nothing_{form}").find())) == ("done", None, [])

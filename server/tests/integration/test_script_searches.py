@@ -43,7 +43,7 @@ def test_every_form_reads_few_documents(db, search, q):
         (db.run_script, search),
         (db.run_script, f"LET q = FIRST(INSERT {{q: @q}} INTO log RETURN NEW.q); {by_variable}"),
         (db.run_script, f"LET found = ({search}); {ADD_MATCH}; REMOVE 'new' IN places; FOR n IN found RETURN n"),
-        (lambda text, q: db.run_transaction(lambda tx: tx.query(text, q=q)), search),
+        (lambda text, q: db.run_transaction(lambda tx: tx.query(text, {"q": q})), search),
     ]
     assert len(expected) == 3
     for run, text in forms * 2:
@@ -67,7 +67,7 @@ def test_a_match_that_appears_before_the_commit_is_a_conflict(db, search, q):
     attempts = []
 
     def attempt(tx):
-        attempts.append(-1 in tx.query(search, q=q))
+        attempts.append(-1 in tx.query(search, {"q": q}))
         tx.query("INSERT {} INTO log")
         if len(attempts) == 1:
             db.query(ADD_MATCH)

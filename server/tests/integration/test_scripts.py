@@ -246,7 +246,7 @@ def test_only_the_revisions_that_were_written_are_unknown(db, read):
     script = f"{write}; ASSERT(DOCUMENT(items, 'k1').n == 7, 'lost'); {read}"
 
     def in_transaction(key):
-        return db.run_transaction(lambda tx: [tx.query(write), tx.query(read, key=key)][1])
+        return db.run_transaction(lambda tx: [tx.query(write), tx.query(read, {"key": key})][1])
 
     for run in [in_transaction, lambda key: db.run_script(script, key=key)] * 2:
         assert run("k2") == expected
@@ -305,9 +305,9 @@ def test_a_read_only_script_sees_one_state_of_several_namespaces(db):
     (other,) = db.query("RETURN URN('items/k0')")
 
     def increment_both(tx):
-        n = tx.get("document", "items", "k0")["n"]
+        n = tx.collection("items").get("k0")["n"]
         for client in (db, tenant):
-            tx.put("document", "items", "k0", {"n": n + 1}, namespace=client.namespace)
+            tx.collection(client.collection("items")).put("k0", {"n": n + 1})
 
     script = "LET own = DOCUMENT(items, 'k0').n; RETURN own == DOCUMENT(@other).n"
     with ThreadPoolExecutor(1) as pool:

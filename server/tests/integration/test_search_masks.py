@@ -126,7 +126,7 @@ def test_a_transaction_uses_the_mask_until_it_writes_and_then_warns_of_its_scan(
         for rows in (db.run_script(text), transaction.query(text)):
             assert (rows, list(rows.warnings)) == (expected, [])
             assert 0 < read(rows) < 150
-        transaction.query("INSERT MERGE(@own, {_key: 'own'}) INTO articles", own=own)
+        transaction.query("INSERT MERGE(@own, {_key: 'own'}) INTO articles", {"own": own})
         rows = transaction.query(text)
         transaction.query("REMOVE 'own' IN articles")
     assert rows[0] == -8

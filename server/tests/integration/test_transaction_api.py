@@ -66,9 +66,9 @@ def test_a_schema_violation_says_which_document_it_is(client: SpecClient) -> Non
         db.put("document", "stock", "tea", {"n": 1})
         db.set_schema("stock", {"properties": {"n": {"minimum": 0}}})
         for write, subject in (
-            (lambda tx: tx.patch("document", "stock", "tea", {"n": -1}), "stock/tea"),
-            (lambda tx: tx.put("document", "stock", "rum", {"n": -1}), "stock/rum"),
-            (lambda tx: tx.insert("document", "stock", {"n": -1}), "a document of stock"),
+            (lambda tx: tx.collection("stock").patch("tea", {"n": -1}), "stock/tea"),
+            (lambda tx: tx.collection("stock").put("rum", {"n": -1}), "stock/rum"),
+            (lambda tx: tx.collection("stock").insert({"n": -1}), "a document of stock"),
         ):
             with pytest.raises(SchemaViolation, match=f"{subject} does not conform"):
                 db.run_transaction(write)

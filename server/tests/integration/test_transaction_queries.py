@@ -82,7 +82,7 @@ def test_cascades_build_on_those_of_earlier_statements(db, on_delete):
         for n in range(9):
             tx.collection("parts").put(f"new{n}", {"item": f"k{n + 1}"})
             tx.collection("parts").patch(f"p{n}", {"item": "k9"})
-            tx.query("REMOVE @key IN items", key=f"k{n}")
+            tx.query("REMOVE @key IN items", {"key": f"k{n}"})
             model = {key: item for key, item in model.items() if item != f"k{n}"} | {
                 f"new{n}": f"k{n + 1}",
                 f"p{n}": "k9",
@@ -166,7 +166,7 @@ def test_slow_transactions_and_atomic_statements_finish_beside_a_fast_writer(db,
             db.collection("items").patch("k1", {"ticks": 1})
 
     def report(tx):
-        tx.query("INSERT {total: @total} INTO reports", total=[tx.query(f"RETURN {total}") for _ in range(3)])
+        tx.query("INSERT {total: @total} INTO reports", {"total": [tx.query(f"RETURN {total}") for _ in range(3)]})
 
     with ThreadPoolExecutor(4) as pool:
         ticker = pool.submit(tick)
@@ -222,12 +222,12 @@ def test_allow_phantoms_keeps_a_statement_atomic_without_validating_its_scans(db
 def test_a_schema_chooses_what_a_null_in_a_patch_does(db, removes, left):
     schema, items = {"properties": {"n": {"default": 7}}}, db.collection("items")
     with pytest.raises(ApiError, match="must be true or false"):
-        items.set_schema(schema | {"x-null-removes": str(removes)})
-    items.set_schema(schema | {"x-null-removes": removes})
+        db.set_schema("items", schema | {"x-null-removes": str(removes)})
+    db.set_schema("items", schema | {"x-null-removes": removes})
     items.patch("k1", {"n": None, "at": None})
     with db.transaction() as tx:
         tx.collection("items").patch("k2", {"n": None, "at": None})
-    assert items.get("k1") == items.get("k2") == left
+    assert list(db.batch_get("document", "items", ["k1", "k2"])) == [left, left]
 
 
 def text_of(value) -> str:

@@ -34,7 +34,7 @@ def test_every_way_of_writing_raises_the_same_error(db):
         lambda: users.put("eve", taken),
         lambda: users.patch("bob", taken),
         lambda: users.insert(taken),
-        lambda: db.run_transaction(lambda tx: tx.put("document", "users", "eve", taken)),
+        lambda: db.run_transaction(lambda tx: tx.collection("users").put("eve", taken)),
         lambda: db.query("INSERT @d INTO users", d=taken),
         lambda: db.query("UPDATE 'bob' WITH @d IN users", d=taken),
     ):

@@ -35,7 +35,7 @@ _IDA = {"name": "Ida", "nick": "i", "phone": "5", "note": "n", "plan": "pro", "h
 @pytest.fixture(scope="module")
 def db(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ThemisClient]:
     with Fleet(tmp_path_factory.mktemp("values")) as fleet:
-        with ThemisClient(fleet.start().endpoint, decimals="number", timeout=60) as client:
+        with ThemisClient(fleet.start().endpoint, timeout=60) as client:
             yield client
         fleet.check_logs()
 
@@ -55,7 +55,7 @@ def test_parameters_and_defaults_keep_their_digits(db: ThemisClient) -> None:
 
     for _ in range(3):  # on a worker, and then inline
         assert db.query(insert, x=Decimal(AMOUNT)) == [[AMOUNT, "0.50"]]
-    assert db.run_transaction(lambda tx: tx.query(insert, x=Decimal(AMOUNT))) == [[AMOUNT, "0.50"]]
+    assert db.run_transaction(lambda tx: tx.query(insert, {"x": Decimal(AMOUNT)})) == [[AMOUNT, "0.50"]]
     wallets.put("w", {"x": Decimal(AMOUNT)})
     wallets.patch("w", {"other": 1})
 
@@ -80,7 +80,7 @@ def test_a_patch_stores_the_nulls_that_the_schema_needs(db: ThemisClient, way: s
     else:
         people.patch("ida", cleared)
 
-    assert people.get("ida") == {"name": "Ida", "phone": None, "plan": None, "home": {"zip": None}}
+    assert db.get("relational", way, "ida") == {"name": "Ida", "phone": None, "plan": None, "home": {"zip": None}}
     assert db.query("UPDATE 'ida' WITH {n: 1} IN @@c RETURN [NEW._key, NEW.plan]", {"@c": way}) == [["ida", None]]
     with pytest.raises(SchemaViolation, match="required"):
         people.patch("ida", {"name": None})
@@ -93,7 +93,7 @@ def test_concurrent_patches_that_store_null_lose_no_change(db: ThemisClient) -> 
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda n: people.patch("ida", {"phone": None, f"n{n}": n}), range(16)))
 
-    assert people.get("ida") == _IDA | {"phone": None} | {f"n{n}": n for n in range(16)}
+    assert db.get("relational", "contended", "ida") == _IDA | {"phone": None} | {f"n{n}": n for n in range(16)}
 
 
 def test_every_spelling_of_a_reference_joins_its_parent(db: ThemisClient) -> None:

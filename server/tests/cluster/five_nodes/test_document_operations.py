@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from server.tests.cluster.harness import until
-from themis import QueryError, QueryWarning, ThemisClient
+from themis import ThemisClient, connect
 
 pytestmark = pytest.mark.slow
 
@@ -16,34 +16,31 @@ WRITERS, ROUNDS = 20, 15
 
 @pytest.mark.parametrize("scope", ["local", "global"])
 def test_an_array_is_found_in_any_shard(cluster, scope):
-    with ThemisClient([node.endpoint for node in cluster.nodes], f"arrays-{scope}", timeout=120) as db:
+    with connect([node.endpoint for node in cluster.nodes], namespace=f"arrays-{scope}", timeout=120) as db:
         posts = db.collection("posts")
         posts.put_many({f"k{n}": {"topic": n % 2, "at": n} for n in range(300)})
-        db.create_index("posts", ["topic", "at"], scope=scope, wait=True)
+        posts.create_index(["topic", "at"], scope=scope)
 
         def newest():
-            page = posts.find({"topic": 1}, sort={"at": -1}, limit=2, fields={"topic": 0}, array_matching="elements")
+            page = posts.find({"topic": 1}, sort={"at": -1}, limit=2, fields={"topic": 0})
             return [post["at"] for post in page]
 
         assert newest() == [299, 297]
         posts.update("k298", set={"topic": [0, 1]})
         assert newest() == [299, 298]
-        with pytest.warns(QueryWarning, match="posts/k298"):
-            assert posts.count({"topic": 1}) == 150
-        with pytest.raises(QueryError, match="posts/k298 was not changed"):
-            posts.delete_where({"topic": {"$ne": 1}})
-        assert posts.delete_where({"topic": {"$ne": 1}}, array_matching="elements") == 149
+        assert posts.count({"topic": 1}) == 151
+        assert posts.delete_where({"topic": {"$ne": 1}}) == 149
 
 
 def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(cluster, tmp_path):
     with ThreadPoolExecutor(WRITERS) as pool:
         endpoints, counts, numbers = [node.endpoint for node in cluster.nodes], [], []
 
-        def connect(first=0):
+        def client(first=0):
             return ThemisClient(endpoints[first:] + endpoints[:first], "shop", timeout=120, max_retries=30)
 
         def write(writer):
-            with connect(writer % 5) as db:
+            with client(writer % 5) as db:
                 for _ in range(ROUNDS):
                     counts.append(db.collection("users").update("k1", inc={"n": 1, "paid": 0.1})["n"])
                     floor = max(numbers, default=0)
@@ -51,11 +48,11 @@ def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(clust
                     assert number > floor
                 assert db.collection("users").update_where({"at": 0}, inc={"visits": 1}) == 3
 
-        with connect() as db:
+        with client() as db:
             users = db.collection("users")
             users.put_many({f"k{n}": {"at": n // 3} for n in range(300)})
             db.create_index("users", ["at"], wait=True)
-            leader = cluster.leader_of(str(users.get_entity("k1").urn))
+            leader = cluster.leader_of(str(db.get_entity("document", "users", "k1").urn))
 
             writers = pool.map(write, range(WRITERS))
             until(lambda: len(counts) > 40, "the first updates")
@@ -63,7 +60,7 @@ def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(clust
             list(writers)
 
             assert sorted(counts) == sorted(numbers) == list(range(1, WRITERS * ROUNDS + 1))
-            assert users.get("k1") == {"at": 0, "n": 300, "paid": 30, "visits": WRITERS}
+            assert db.get("document", "users", "k1") == {"at": 0, "n": 300, "paid": 30, "visits": WRITERS}
 
             for sort in ([], ["-at"]):
                 found, asked = [], {"op": "find", "namespace": "shop", "collection": "users", "sort": sort, "limit": 25}

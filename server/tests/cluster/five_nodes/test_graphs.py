@@ -44,7 +44,7 @@ def test_results_are_right_also_in_transactions_which_conflict_with_new_edges(cl
                     assert transaction.query(text) == expected, text
 
         def join_rings(transaction):
-            transaction.query("FOR road IN @roads INSERT road INTO roads", roads=[_road(0, 12), _road(12, 0)])
+            transaction.query("FOR road IN @roads INSERT road INTO roads", {"roads": [_road(0, 12), _road(12, 0)]})
             assert transaction.query(SIZES) == [15]
             db.batch_put("graph", "roads", {"new": _road(0, 15)})
 

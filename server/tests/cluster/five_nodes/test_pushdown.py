@@ -53,7 +53,7 @@ def test_few_documents_are_read_also_in_transactions_and_from_global_indexes(clu
 
         with db.transaction() as transaction:
             transaction.query(f"{FOLLOWERS} SORT e.at DESC LIMIT 1 REMOVE e IN follows")
-            transaction.query("INSERT @edge INTO follows", edge=_edge(7) | {"at": 597.5, "role": "admin"})
+            transaction.query("INSERT @edge INTO follows", {"edge": _edge(7) | {"at": 597.5, "role": "admin"}})
             _check(transaction, NEWEST, newest := [598, 7, *range(597, 589, -1)])
             _check(transaction, ADMINS, [7, 200, 400])
 

@@ -32,7 +32,7 @@ def test_every_way_to_read_finds_all_children_of_a_parent(cluster):
                 assert db.query(text.replace("!= 0.5", "=~ '.'"), x=given) == expected  # in workers
                 for read_only in (False, True):
                     with db.transaction(read_only=read_only) as transaction:
-                        assert transaction.query(text, x=given) == expected
+                        assert transaction.query(text, {"x": given}) == expected
                 near = db.vector_search([1, 0], metadata_filter=where, collection="books")
                 assert [one.doc["n"] for one in near] == expected
                 changes = books.changes(since="start", follow=False, filter=where)

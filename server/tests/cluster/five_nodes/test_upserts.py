@@ -79,7 +79,7 @@ def test_queries_scripts_and_transactions_insert_once_without_a_scan(cluster, ke
         lambda db, a: db.query(f"FOR a IN [@a, @a] UPSERT {{a, b: 1}} {change}", a=a),
         lambda db, a: db.query(f"UPSERT FILTER CURRENT.a == @a && CURRENT.b == 1 {change}", a=a),
         lambda db, a: db.run_script(f"LET a = @a; UPSERT {{a, b: 1}} {change}", a=a),
-        lambda db, a: db.run_transaction(lambda tx: tx.query(f"UPSERT {{a: @a, b: 1}} {change}", a=a)),
+        lambda db, a: db.run_transaction(lambda tx: tx.query(f"UPSERT {{a: @a, b: 1}} {change}", {"a": a})),
     ]
 
     def scanned(node, upsert, a):

@@ -251,7 +251,7 @@ def vector_tasks(data: Data) -> Iterator[Task]:
 
     def call(name: str, scores: Scores, **options: object) -> Task:
         def run(db):
-            return [[hit.key, hit.score] for hit in db.collection("articles").vector_search(_VECTOR, **options)]
+            return [[hit.key, hit.score] for hit in db.vector_search(_VECTOR, collection="articles", **options)]
 
         return Task(name, run, Ranking(scores, 10, descending=True))
 

@@ -107,7 +107,7 @@ class Schedule:
 
     async def values(self) -> list[int]:
         """Return the values of rows 1 and 2."""
-        return [row["value"] for row in await self._db.collection(ROWS).batch_get([self._keys[1], self._keys[2]])]
+        return [row["value"] for row in await self._db.collection(ROWS).get_many([self._keys[1], self._keys[2]])]
 
     async def _begin(self, interface: Interface, steps: tuple[Step, ...], gate: Gate | None = None) -> Party:
         gate = gate or Gate()

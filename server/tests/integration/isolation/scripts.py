@@ -98,7 +98,7 @@ async def _run_by_key(rows: Any, script: Script, scanner: Any) -> list[Any]:
             case Select(by_key=False):
                 reads.append(await scanner.query(_select(step, script)))
             case Select(minimum):
-                found = await rows.batch_get(script.keys.values())
+                found = await rows.get_many(script.keys.values())
                 reads.append(sorted(one["value"] for one in found if one is not None and one["value"] >= minimum))
             case Put(row, value):
                 await rows.put(script.keys[row], {"value": value})

@@ -41,7 +41,8 @@ async def test_no_claim_is_overtaken_without_end(inline_endpoint, sender, placem
             overtaken.append(len(claimed) - before)
             claimed.append(job)
 
-    async with AsyncThemisClient(inline_endpoint, f"{sender}-{placement}") as db:
+    has_keys = sender not in ("plain", "atomic")
+    async with AsyncThemisClient(inline_endpoint, f"{sender}-{placement}", idempotency_keys=has_keys) as db:
         await fill(db, placement)
         claimed, overtaken = [*await SENDERS[sender](db)], []
         await asyncio.gather(*[work() for _ in range(WORKERS)])

@@ -39,7 +39,7 @@ def test_a_detached_query_keeps_its_rows_and_is_started_once_per_key(shop: Askin
 
 def test_a_detached_query_encodes_its_parameters_like_any_query(shop: Asking) -> None:
     params = {"values": [datetime(2026, 1, 1, tzinfo=UTC), Decimal("1.50")]}
-    with _connect(shop, datetimes="sortable") as db:
+    with _connect(shop) as db:
         query_id = db.start_query("RETURN @values", params=params).query_id
         assert _outcome(db, query_id).state == "succeeded"
         assert db.query_rows(query_id) == db.query("RETURN @values", params)
