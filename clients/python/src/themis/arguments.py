@@ -11,8 +11,8 @@ from themis import __version__
 from themis.arrays import as_builtin
 from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.filters import ArrayMatching, with_patterns
-from themis.formats import DECIMALS_DEFAULT, DatetimeFormat, DecimalFormat, ValueFormats
+from themis.filters import with_patterns
+from themis.formats import LOSSLESS
 from themis.hooks import Hooks
 from themis.json_codec import Document, encode_document
 from themis.login import PasswordLogin
@@ -56,25 +56,11 @@ def build_core(
     sessions: bool = True,
     model: str | None = None,
     discover: bool = True,
-    array_matching: ArrayMatching | None = None,
-    datetimes: DatetimeFormat | None = None,
-    decimals: DecimalFormat = DECIMALS_DEFAULT,
-    fill_keys: bool | None = None,
-    recommended: bool = False,
 ) -> Core:
     """The core of a client; raises ConfigurationError."""
     login = None if user is None and password is None else PasswordLogin(user, password)
     if login is not None and token is not None:
         raise ConfigurationError("give either token, or user and password")
-    if recommended not in (True, False):
-        raise ConfigurationError(f"recommended must be True or False, not {recommended!r}")
-    if recommended:
-        # Stored data depends on this set, so it must never change.
-        array_matching = "elements" if array_matching is None else array_matching
-        datetimes = "milliseconds" if datetimes is None else datetimes
-        fill_keys = True if fill_keys is None else fill_keys
-    if decimals is DECIMALS_DEFAULT:
-        decimals = "exact" if recommended else "text"
     return Core(
         Options(
             endpoints=parse_endpoints(endpoints),
@@ -95,10 +81,12 @@ def build_core(
             rack=rack,
             sessions=sessions,
             model=model,
-            array_matching=array_matching,
+            array_matching="elements",
             discover=discover,
-            formats=ValueFormats(datetimes, decimals),
-            fill_keys=fill_keys,
+            formats=LOSSLESS,
+            fill_keys=True,
+            retries_write_queries=True,
+            reruns_reads=True,
         ),
         login=login,
     )

@@ -18,9 +18,7 @@ from themis.async_driver import AsyncDriver
 from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.client_state import ClientState
 from themis.collection import AsyncCollectionHandle
-from themis.filters import ArrayMatching
 from themis.flow import Flow
-from themis.formats import DECIMALS_DEFAULT, DatetimeFormat, DecimalFormat
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis.options import TIMEOUT_S_DEFAULT, Consistency, Token
@@ -88,13 +86,6 @@ class AsyncThemisClient(
         model: The model assumed for IDs such as `users/alice`, instead of looking it up.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
-        array_matching: `elements` is recommended: filters then match the elements of arrays, as in MongoDB. `whole`
-            compares an array as one value; so does the default, but it warns or fails where the two differ.
-        datetimes: How datetimes are written: `milliseconds`, `sortable` or `original`. See `ThemisClient`.
-        decimals: How a `Decimal` is written: `text`, `number` or `exact`. See `ThemisClient`.
-        fill_keys: Whether `get(type=...)` fills an optional `_key` field. See `ThemisClient`.
-        recommended: Selects the options for new applications: `datetimes="milliseconds"`, `decimals="exact"`,
-            `array_matching="elements"` and `fill_keys=True`. An option that you pass yourself takes precedence.
     """
 
     def __init__(
@@ -125,11 +116,6 @@ class AsyncThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
-        array_matching: ArrayMatching | None = None,
-        datetimes: DatetimeFormat | None = None,
-        decimals: DecimalFormat = DECIMALS_DEFAULT,
-        fill_keys: bool | None = None,
-        recommended: bool = False,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -153,11 +139,6 @@ class AsyncThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
-            array_matching=array_matching,
-            datetimes=datetimes,
-            decimals=decimals,
-            fill_keys=fill_keys,
-            recommended=recommended,
         )
         if transport is None:
             transport = CoalescingStreamTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

@@ -14,9 +14,7 @@ from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
 from themis.collection import CollectionHandle
 from themis.entity_methods import EntityMethods
-from themis.filters import ArrayMatching
 from themis.flow import Flow
-from themis.formats import DECIMALS_DEFAULT, DatetimeFormat, DecimalFormat
 from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
 from themis.listing import EntityIterator, check_listing, list_page
@@ -88,17 +86,6 @@ class ThemisClient(
         model: The model assumed for IDs such as `users/alice`, instead of looking it up.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
-        array_matching: `elements` is recommended: filters then match the elements of arrays, as in MongoDB. `whole`
-            compares an array as one value; so does the default, but it warns or fails where the two differ.
-        datetimes: `milliseconds` (recommended) writes datetimes as AQL's date functions do: in UTC, truncated to three
-            fractional digits. `sortable` writes nine. `original` keeps the offset and precision, and does not sort by
-            time; so does the default, with a warning.
-        decimals: `number` writes a `Decimal` as a JSON number, so that queries compare it as one; `text` as a string.
-            `exact` is like `number`, and also keeps the digits of long numbers in untyped results.
-        fill_keys: Whether `get(type=...)` fills an optional `_key` field. If unset it does, but `insert` and `put_many`
-            never replace a document because of such a key. Typed handles always fill it.
-        recommended: Selects the options for new applications: `datetimes="milliseconds"`, `decimals="exact"`,
-            `array_matching="elements"` and `fill_keys=True`. An option that you pass yourself takes precedence.
     """
 
     def __init__(
@@ -129,11 +116,6 @@ class ThemisClient(
         sessions: bool = True,
         model: Model | None = None,
         discover: bool = True,
-        array_matching: ArrayMatching | None = None,
-        datetimes: DatetimeFormat | None = None,
-        decimals: DecimalFormat = DECIMALS_DEFAULT,
-        fill_keys: bool | None = None,
-        recommended: bool = False,
     ) -> None:
         self._core = build_core(
             endpoints,
@@ -157,11 +139,6 @@ class ThemisClient(
             sessions=sessions,
             model=model,
             discover=discover,
-            array_matching=array_matching,
-            datetimes=datetimes,
-            decimals=decimals,
-            fill_keys=fill_keys,
-            recommended=recommended,
         )
         if transport is None:
             transport = CoalescingSocketTransport(tls=tls, pool_size=pool_size, connect_timeout_s=connect_timeout)

@@ -11,8 +11,7 @@ import msgspec
 from themis._generated.models import Model, QueryOptimizer, QueryOptions
 from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.filters import ArrayMatching
-from themis.formats import DatetimeFormat, DecimalFormat, ValueFormats
+from themis.formats import ValueFormats
 from themis.options import Consistency, check_name, check_timeout
 
 __all__ = ["ClientState"]
@@ -78,9 +77,6 @@ class ClientState:
         cache: bool | None = None,
         idle_ttl_s: int | None = None,
         optimizer_rules: Sequence[str] | None = None,
-        array_matching: ArrayMatching | None = None,
-        datetimes: DatetimeFormat | None = None,
-        decimals: DecimalFormat | None = None,
     ) -> Self:
         """Return a lightweight copy with different options. It shares connections, topology and session.
 
@@ -107,9 +103,6 @@ class ClientState:
             cache: Whether to use the result cache, which is valid until data that the query read changes.
             idle_ttl_s: Seconds after which an idle cursor expires.
             optimizer_rules: `-name` disables an optimizer rule and `+name` enables it; `-all` and `+all` apply to all.
-            array_matching: How filters match arrays: `elements`, `whole` or `checked`.
-            datetimes: How datetimes are written: `milliseconds`, `sortable` or `original`.
-            decimals: How a `Decimal` is written: `text` or `number`.
         """
         options, read = self._core.options, self._core.options.read
         if consistency is not None or max_lag_ms is not None:
@@ -138,12 +131,8 @@ class ClientState:
             namespace=options.namespace if namespace is None else check_name(namespace, "namespace"),
             model=options.model if model is None else model,
             read=read,
-            array_matching=options.array_matching if array_matching is None else array_matching,
             query_idempotency_key=(
                 options.query_idempotency_key if query_idempotency_key is None else query_idempotency_key
-            ),
-            formats=ValueFormats(
-                datetimes or options.formats.datetimes, decimals or options.formats.decimals, options.formats.lossless
             ),
             query=_with_changes(
                 template, {"options": _with_changes(template.options or QueryOptions(), query_options)}

@@ -12,7 +12,6 @@ from themis._generated.async_database import AsyncDatabase
 from themis.async_client import AsyncThemisClient
 from themis.client import ThemisClient
 from themis.database import Database
-from themis.formats import LOSSLESS
 from themis.hooks import Hooks
 from themis.local_server import Attachment
 from themis.options import Consistency, Token
@@ -96,11 +95,11 @@ def _open(kind: type[_Client], target: Target, options: ConnectOptions) -> tuple
     given: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
     detach = None
     if (directory := directory_of(target)) is None:
-        client = kind(**url_options(target, given), recommended=True)
+        client = kind(**url_options(target, given))
     else:
         attachment = Attachment(directory)
         try:
-            client = kind(attachment.url, **given, recommended=True)
+            client = kind(attachment.url, **given)
         except BaseException:
             attachment.detach()
             raise
@@ -109,5 +108,4 @@ def _open(kind: type[_Client], target: Target, options: ConnectOptions) -> tuple
         # Handles and copies share the driver. Other exit handlers may still need the node.
         detach = weakref.finalize(client._driver, attachment.detach)
         detach.atexit = False
-    client._core = client._core.with_options(formats=LOSSLESS, retries_write_queries=True, reruns_reads=True)
     return client, detach

@@ -129,7 +129,7 @@ class Transaction(TransactionMethods):
 class TransactionStarter(Methods):
     """The methods of `ThemisClient` that start transactions."""
 
-    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming | None = None) -> Transaction:
+    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming = "immediate") -> Transaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
@@ -144,7 +144,7 @@ class TransactionStarter(Methods):
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
         read_only: bool = False,
-        cascades: CascadeTiming | None = None,
+        cascades: CascadeTiming = "immediate",
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -157,8 +157,7 @@ class TransactionStarter(Methods):
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
-            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`). Without it,
-                a parent cannot be deleted and put again if that would affect its children.
+            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`).
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
@@ -268,7 +267,7 @@ class AsyncTransaction(AsyncTransactionMethods):
 class AsyncTransactionStarter(AsyncMethods):
     """The methods of `AsyncThemisClient` that start transactions."""
 
-    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming | None = None) -> AsyncTransaction:
+    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming = "immediate") -> AsyncTransaction:
         """Return a context manager for one attempt at a transaction. No request is sent.
 
         Leaving the block commits, and raises TransactionConflict if something that it read has changed. An exception
@@ -283,7 +282,7 @@ class AsyncTransactionStarter(AsyncMethods):
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
         read_only: bool = False,
-        cascades: CascadeTiming | None = None,
+        cascades: CascadeTiming = "immediate",
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -296,8 +295,7 @@ class AsyncTransactionStarter(AsyncMethods):
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
-            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`). Without it,
-                a parent cannot be deleted and put again if that would affect its children.
+            cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`).
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
