@@ -186,7 +186,7 @@ def test_a_founder_that_lost_its_directory_does_not_found_a_second_cluster_in_si
         return answer.status_code == 503 and "another" in answer.json()["detail"]
 
     until(estranged, "a node that knows that it is alone")
-    assert "\nthemis_ready 0\n" in own_cluster.ask(first, "GET", "/metrics").text
+    assert "\nthemis_ready 0.0\n" in own_cluster.ask(first, "GET", "/metrics").text
     refused = own_cluster.put(first, urn(), {"a": 1})
     assert (refused.status_code, refused.json()["code"]) == (503, "not_ready")
     for operation in OPERATIONS:

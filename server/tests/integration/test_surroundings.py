@@ -49,7 +49,7 @@ def test_a_node_goes_on_and_stops_in_order_while_nobody_reads_its_log(fleet: Fle
         _put(node, number)
     lost = exchange(node.port, request("GET", "/metrics")).body.decode()
 
-    assert "themis_log_records_dropped_total 0" in lost, "they wait"
+    assert "themis_log_records_dropped_total 0.0\n" in lost, "they wait"
     assert node.stop() == 0
     assert b"node.ready" in os.read(reading, _PIPE_BYTES)
     os.close(reading)

@@ -1,6 +1,7 @@
 """Downsampling rules on an in-process node, in the namespace `app`. Times are milliseconds."""
 
 import orjson
+from prometheus_client import Counter
 
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.series.downsampling import Downsampler
@@ -11,8 +12,6 @@ from themis_server.maintenance.downsampling import rules
 from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import DownsamplingRule
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json
 
@@ -25,7 +24,7 @@ def _executor(node):
 
 
 def _writer(node):
-    return PointWriter(node.gateway, node.clock, Counter(definitions.POINTS_DROPPED))
+    return PointWriter(node.gateway, node.clock, Counter("points_dropped", "", registry=None))
 
 
 def run_services(node):

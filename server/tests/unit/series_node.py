@@ -8,6 +8,7 @@ from typing import Any
 import msgspec
 import orjson
 import pytest
+from prometheus_client import Counter
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.gateway.context import BACKGROUND
@@ -16,8 +17,6 @@ from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog_records import CollectionOptions
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.timeseries import percentiles, reading, windows
 from themis_server.timeseries.json_input import parse_points
@@ -39,7 +38,7 @@ class SeriesNode(InProcess):
 
     def __init__(self) -> None:
         super().__init__()
-        self.expired = Counter(definitions.POINTS_DROPPED)
+        self.expired = Counter("points_dropped", "", registry=None)
         self._executor: SeriesExecutor | None = None
 
     def appending(self, part_bytes_max: int = 1 << 20) -> PointWriter:

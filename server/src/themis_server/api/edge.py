@@ -325,7 +325,7 @@ class Edge:
     def connection_opened(self, address: str) -> bool:
         """Count a connection; False if its address has too many. A trusted proxy stands for many addresses."""
         accepted = self._connections.opened(address) or address in (self._proxies or ())
-        self._instruments.http_connections.set(self._connections.total)
+        self._instruments.http_connections = self._connections.total
         self._overload.watch()
         if not accepted:
             self._instruments.http_connections_refused.inc()
@@ -334,7 +334,7 @@ class Edge:
     def connection_closed(self, address: str) -> None:
         """Uncount a connection."""
         self._connections.closed(address)
-        self._instruments.http_connections.set(self._connections.total)
+        self._instruments.http_connections = self._connections.total
 
     def connection_limit_response(self) -> bytes:
         """Return the response for a connection over the per-address limit."""

@@ -12,10 +12,11 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 from urllib.parse import unquote
 
+from prometheus_client import Counter
+
 from themis_server._generated.operations import OPERATIONS
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.quotas.requests import RequestQuotas
-from themis_server.observability.metrics import Counter, Family
 
 if TYPE_CHECKING:
     from themis_server.api.call import Call
@@ -32,7 +33,7 @@ _bounded: Final = itemgetter(slice(_PREFIX_LENGTH_MAX))
 class Meter:
     """Applies the quotas of requests and queries to calls. Event loop only."""
 
-    def __init__(self, quotas: RequestQuotas, refusals: Family[Counter]) -> None:
+    def __init__(self, quotas: RequestQuotas, refusals: Counter) -> None:
         self.quotas = quotas
         self.limits = quotas.limits
         """While it is empty, nothing needs to be charged."""

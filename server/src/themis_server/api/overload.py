@@ -73,7 +73,7 @@ class OverloadGuard:
         self.watch()
 
     def _may_overload(self) -> bool:
-        return self._instruments.http_connections.value > LIMIT_MIN or time.monotonic() < self._multiplexed_until_s
+        return self._instruments.http_connections > LIMIT_MIN or time.monotonic() < self._multiplexed_until_s
 
     def close(self) -> None:
         """Stop watching."""

@@ -9,6 +9,7 @@ from typing import Final, get_args
 from themis_server.coordinator.admission import AdmissionQueue
 from themis_server.coordinator.running_query import RunningQuery
 from themis_server.observability.instruments import Instruments
+from themis_server.observability.metrics import value_of
 from themis_server.query.routing import Strategy
 
 _ACTIVE_STATES: Final = ("waiting", "running", "idle")
@@ -57,7 +58,7 @@ class QueryMetrics:
 
     def _take_peak(self) -> int:
         # Inline and cached queries take no slot. They run one at a time, on the event loop.
-        before, self._unqueued_before = self._unqueued_before, self._cached.value + self._inline.value
+        before, self._unqueued_before = self._unqueued_before, value_of(self._cached) + value_of(self._inline)
         return max(self._admission.take_peak(), int(self._unqueued_before > before))
 
     def _update_gauges(self) -> None:

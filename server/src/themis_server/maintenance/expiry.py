@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from prometheus_client import Counter
+
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
@@ -15,7 +17,6 @@ from themis_server.gateway.transactions.cascades.manager import CascadeError
 from themis_server.gateway.write import WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
-from themis_server.observability.metrics import Counter
 from themis_server.security.rights import SYSTEM
 from themis_server.statemachine.command import Write, WriteOp
 

@@ -15,6 +15,7 @@ import msgspec
 from themis_server.admission.limiter import INITIAL_SHARE
 from themis_server.admission.probes import LoopProbe, probing
 from themis_server.errors import ThemisServerError
+from themis_server.observability.metrics import set_total
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 
@@ -51,10 +52,10 @@ class AdmissionService:
     def _update_metrics(self) -> None:
         metrics, controller = self._components.instruments, self._controller
         metrics.admission_share.set(controller.share)
-        metrics.admission_request_delay.value = controller.request_delay_s
+        set_total(metrics.admission_request_delay, controller.request_delay_s)
         for state, by_kind in (("working", controller.worked_s), ("paused", controller.paused_s)):
             for kind, seconds in by_kind.items():
-                metrics.admission_job_seconds.labels(kind, state).value = seconds
+                set_total(metrics.admission_job_seconds.labels(kind, state), seconds)
 
     def handlers(self) -> dict[str, Handler]:
         """Return the peer methods."""

@@ -11,13 +11,15 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Protocol
 
+from prometheus_client import Counter, Gauge
+
 from themis_server.clock import Clock
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.failure_domains import FailureDomains, voters_by_group
 from themis_server.metadata.topology import Topology
 from themis_server.node.group_stats import GroupStats
 from themis_server.observability.cluster import ClusterInstruments
-from themis_server.observability.metrics import Counter, Family, Gauge
+from themis_server.observability.metrics import retain, set_total
 from themis_server.peer import Counters
 from themis_server.replication.dispatch import Counters as RaftCounters
 from themis_server.replication.snapshot.transfer import TransferCounts
@@ -107,7 +109,7 @@ class ClusterSources:
 class ClusterGauges:
     """Updates the cluster metrics from their sources."""
 
-    def __init__(self, instruments: ClusterInstruments, unapplied: Family[Gauge], sources: ClusterSources) -> None:
+    def __init__(self, instruments: ClusterInstruments, unapplied: Gauge, sources: ClusterSources) -> None:
         """Initialize the gauges.
 
         Args:
@@ -155,10 +157,7 @@ class ClusterGauges:
         metrics.groups_without_leader.set(leaderless)
         metrics.groups_quiesced.set(quiesced)
         metrics.groups_unsettled.set(unsettled)
-        if freshest_s == math.inf:
-            metrics.proven_age_seconds.forget()
-        else:
-            metrics.proven_age_seconds.labels().set(max(now_s - freshest_s, 0.0))
+        metrics.proven_age_seconds = None if freshest_s == math.inf else max(now_s - freshest_s, 0.0)
 
     def _count_leader_changes(self, group: int, term: int, leader: int) -> None:
         known = self._terms.get(group)
@@ -211,8 +210,7 @@ class ClusterGauges:
 
     def _update_losses(self, topology: Topology, down: frozenset[str]) -> None:
         family = self._instruments.groups_lost_with_domain
-        for known, _ in list(family.children()):
-            family.forget(*known)
+        family.clear()
         for (datacenter, rack), groups in FailureDomains.of(topology).losses(voters_by_group(topology), down).items():
             labels = ("rack", f"{datacenter}/{rack}") if rack else ("datacenter", datacenter)
             family.labels(*labels).set(len(groups))
@@ -227,13 +225,13 @@ class ClusterGauges:
 
     def _update_requests(self) -> None:
         metrics, sources = self._instruments, self._sources
-        metrics.forwarded.value = sources.requests.forwarded
-        metrics.repeated.value = sources.requests.repeated
-        metrics.hedged.value = sources.requests.hedged
+        set_total(metrics.forwarded, sources.requests.forwarded)
+        set_total(metrics.repeated, sources.requests.repeated)
+        set_total(metrics.hedged, sources.requests.hedged)
         raft_counters = sources.raft()
-        metrics.raft_messages.value = raft_counters.messages
-        metrics.raft_messages_refused.labels("unknown_group").value = raft_counters.unknown_group
-        metrics.raft_messages_refused.labels("refused").value = raft_counters.refused
+        set_total(metrics.raft_messages, raft_counters.messages)
+        set_total(metrics.raft_messages_refused.labels("unknown_group"), raft_counters.unknown_group)
+        set_total(metrics.raft_messages_refused.labels("refused"), raft_counters.refused)
 
     def _update_peers(self, port: PeerStats) -> None:
         metrics = self._instruments
@@ -244,7 +242,7 @@ class ClusterGauges:
         metrics.peers_connected.set(len(port.streams_to(others)))
         expires_ms = port.certificate_expires_ms
         if expires_ms is not None:
-            metrics.certificate_expires.labels().set(expires_ms / 1000)
+            metrics.certificate_expires = expires_ms / 1000
         raft, calls = port.stream_counters, port.counters
         for lane, counts in (("raft", raft), ("calls", calls)):
             metrics.peer_connections.labels(lane).set(counts.connections)
@@ -252,10 +250,10 @@ class ClusterGauges:
                 ("in", counts.frames_in, counts.bytes_in),
                 ("out", counts.frames_out, counts.bytes_out),
             ):
-                metrics.peer_frames.labels(lane, direction).value = frames
-                metrics.peer_bytes.labels(lane, direction).value = size
+                set_total(metrics.peer_frames.labels(lane, direction), frames)
+                set_total(metrics.peer_bytes.labels(lane, direction), size)
         both = (raft, calls)
-        metrics.peer_connect_failures.value = sum(counters.connect_failed for counters in both)
+        set_total(metrics.peer_connect_failures, sum(counters.connect_failed for counters in both))
         rejected = {
             "tls_failed": sum(counters.tls_failed for counters in both),
             "bad_preamble": sum(counters.bad_preambles for counters in both),
@@ -266,25 +264,25 @@ class ClusterGauges:
             "silent": sum(counters.silent for counters in both),
         }
         for reason, count in rejected.items():
-            metrics.peer_rejected.labels(reason).value = count
+            set_total(metrics.peer_rejected.labels(reason), count)
         _set_rejections(metrics.peer_refusals, "self", [counters.refused for counters in both])
         _set_rejections(metrics.peer_refusals, "peer", [counters.refused_by_peers for counters in both])
-        metrics.envelopes_dropped.value = raft.envelopes_dropped
-        metrics.envelope_bytes_dropped.value = raft.envelope_bytes_dropped
-        metrics.calls.value = calls.calls
-        metrics.calls_failed.labels("busy").value = calls.calls_busy
-        metrics.calls_failed.labels("unreachable").value = calls.calls_unreachable
-        metrics.calls_failed.labels("lost").value = calls.calls_lost
-        metrics.calls_served.value = calls.calls_served
-        metrics.handlers_crashed.value = calls.handlers_crashed
+        set_total(metrics.envelopes_dropped, raft.envelopes_dropped)
+        set_total(metrics.envelope_bytes_dropped, raft.envelope_bytes_dropped)
+        set_total(metrics.calls, calls.calls)
+        set_total(metrics.calls_failed.labels("busy"), calls.calls_busy)
+        set_total(metrics.calls_failed.labels("unreachable"), calls.calls_unreachable)
+        set_total(metrics.calls_failed.labels("lost"), calls.calls_lost)
+        set_total(metrics.calls_served, calls.calls_served)
+        set_total(metrics.handlers_crashed, calls.handlers_crashed)
 
     def _update_snapshots(self, snapshots: SnapshotStats) -> None:
         metrics, counts = self._instruments, snapshots.counts
         for result in ("sent", "failed", "received", "installed"):
-            metrics.snapshots.labels(result).value = getattr(counts, result)
-        metrics.snapshots.labels("mismatched").value = snapshots.mismatched
-        metrics.snapshot_bytes.labels("out").value = counts.sent_bytes
-        metrics.snapshot_bytes.labels("in").value = counts.received_bytes
+            set_total(metrics.snapshots.labels(result), getattr(counts, result))
+        set_total(metrics.snapshots.labels("mismatched"), snapshots.mismatched)
+        set_total(metrics.snapshot_bytes.labels("out"), counts.sent_bytes)
+        set_total(metrics.snapshot_bytes.labels("in"), counts.received_bytes)
         metrics.snapshots_sending.set(snapshots.outgoing_count)
 
 
@@ -316,19 +314,17 @@ def _role(me: int, view: GroupView) -> str:
     return "learner" if me in view.members.learners else "follower"
 
 
-def _set_family(family: Family[Gauge], values: Mapping[str, float]) -> None:
+def _set_family(family: Gauge, values: Mapping[str, float]) -> None:
     """Set the children of a single-label family to exactly these values."""
-    for (label,) in [labels for labels, _ in family.children()]:
-        if label not in values:
-            family.forget(label)
+    retain(family, values)
     for label, value in values.items():
         family.labels(label).set(value)
 
 
-def _set_rejections(family: Family[Counter], side: str, counts: Iterable[Mapping[str, int]]) -> None:
+def _set_rejections(family: Counter, side: str, counts: Iterable[Mapping[str, int]]) -> None:
     total: dict[str, int] = {}
     for counters in counts:
         for code, count in list(counters.items()):
             total[code] = total.get(code, 0) + count
     for code, count in total.items():
-        family.labels(side, code).value = count
+        set_total(family.labels(side, code), count)

@@ -11,6 +11,7 @@ from themis_server.node.replication import ReplicationService
 from themis_server.node.stores import Stores
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.observability.metrics import set_total
 
 _log = get_logger(__name__)
 
@@ -51,18 +52,18 @@ class Gauges:
 
     def _update_read_path(self) -> None:
         metrics, cache = self._instruments.read_path, self._stores.cache
-        metrics.hits.value = cache.hits
-        metrics.negative_hits.value = cache.negative_hits
-        metrics.misses.value = cache.misses
-        metrics.evictions.value = cache.segments.evictions
-        metrics.warmed.value = cache.warmed
+        set_total(metrics.hits, cache.hits)
+        set_total(metrics.negative_hits, cache.negative_hits)
+        set_total(metrics.misses, cache.misses)
+        set_total(metrics.evictions, cache.segments.evictions)
+        set_total(metrics.warmed, cache.warmed)
         metrics.size_bytes.set(cache.size_bytes)
         metrics.protected_bytes.set(cache.segments.protected_bytes)
         metrics.pinned_bytes.set(cache.segments.pinned_bytes)
-        metrics.filter_negatives.value = cache.filters.negatives
-        metrics.filter_false_positives.value = cache.filters.false_positives
+        set_total(metrics.filter_negatives, cache.filters.negatives)
+        set_total(metrics.filter_false_positives, cache.filters.false_positives)
         metrics.filter_bytes.set(cache.filters.size_bytes)
-        metrics.coalesced.value = self._coalescer.coalesced
+        set_total(metrics.coalesced, self._coalescer.coalesced)
 
     def _update_disk(self) -> None:
         space = self._stores.space

@@ -25,7 +25,7 @@ def local_host(
 ) -> LocalHost:
     """Return the host of `replicas`, whose state is in `state`."""
     views = SnapshotViews(replicas, state.snapshot, pending.hold)
-    metrics.snapshots_open.follow(lambda: views.count)
+    metrics.snapshots_open.set_function(lambda: views.count)
     pending.hold.on_end = metrics.snapshot_hold_seconds.observe
     return LocalHost(
         replicas,

@@ -524,7 +524,7 @@ def _decrypted_copies(components: Components) -> DecryptedCopies | None:
     config = components.config
     bytes_max = config.encryption.memory_bytes_max or config.memory.budget_on(machine_memory_bytes())
     copies = DecryptedCopies(components.keyring.keys, bytes_max)
-    components.instruments.decrypted_bytes.follow(copies.used_bytes)
+    components.instruments.decrypted_bytes.set_function(copies.used_bytes)
     return copies
 
 

@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 from typing import Final
 
+from prometheus_client import Gauge
+
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import TopologyView
-from themis_server.observability.metrics import Family, Gauge
+from themis_server.observability.metrics import retain
 from themis_server.shard.replicas import Replicas
 
 _EVERY_S: Final = 60.0
@@ -16,7 +18,7 @@ _EVERY_S: Final = 60.0
 class ShardSizes:
     """Updates `themis_shard_bytes`. It reads local statistics only, so quiesced groups stay so. Event loop only."""
 
-    def __init__(self, replicas: Replicas, topology: TopologyView, catalog: Catalog, gauge: Family[Gauge]) -> None:
+    def __init__(self, replicas: Replicas, topology: TopologyView, catalog: Catalog, gauge: Gauge) -> None:
         self._replicas = replicas
         self._topology = topology
         self._catalog = catalog
@@ -31,13 +33,12 @@ class ShardSizes:
     async def measure(self) -> None:
         """Publish the size of each led shard, and withdraw those of all others."""
         collections = [each.id for named in self._catalog.collections.values() for each in named.values()]
-        withdrawn = {shard_id for (shard_id,), _ in self._gauge.children()}
+        led = set()
         for shard in self._topology.current.shards_in_service:
             replica = self._replicas.by_shard.get(shard.shard_id)
             if replica is not None and replica.view.is_leader:
                 size = sum(stats.size_bytes for stats in map(replica.stats, collections) if stats.is_complete)
                 self._gauge.labels(shard.shard_id).set(size)
-                withdrawn.discard(shard.shard_id)
+                led.add(shard.shard_id)
                 await asyncio.sleep(0)  # Many shards with many collections must not block requests.
-        for shard_id in withdrawn:
-            self._gauge.forget(shard_id)
+        retain(self._gauge, led)

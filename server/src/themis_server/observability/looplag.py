@@ -6,8 +6,8 @@ import asyncio
 from collections.abc import Callable
 from typing import Final
 
+from themis_server.observability.histogram import Histogram
 from themis_server.observability.log import get_logger
-from themis_server.observability.metrics import Histogram
 
 __all__ = ["LoopLagMonitor", "PeriodicTask"]
 

@@ -1,32 +1,18 @@
-"""Low-overhead counters, gauges and histograms, and their registry.
-
-A metric has one writer, the event loop, so its values are plain attributes changed without a lock; worker threads pass
-their measurements back to the loop. Label values are resolved once into a child object that the hot path holds.
-Counting is then one addition, and observing one bisect.
-"""
+"""Turns the definitions of metrics into prometheus_client's objects, and collects them for a scrape."""
 
 from __future__ import annotations
 
-import math
-from bisect import bisect_left
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final, Generic, TypeVar
+from itertools import accumulate
 
-__all__ = [
-    "Counter",
-    "Distribution",
-    "Family",
-    "Gauge",
-    "Histogram",
-    "HistogramAlias",
-    "Kind",
-    "MetricSpec",
-    "Registry",
-]
+from prometheus_client import Counter, Gauge, Metric, disable_created_metrics
+from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 
-_CHILDREN_MAX: Final = 5_000
+from themis_server.observability.histogram import Histogram
+
+disable_created_metrics()
 
 
 class Kind(StrEnum):
@@ -57,196 +43,100 @@ class MetricSpec:
     alias: HistogramAlias | None = None
 
 
-class Counter:
-    """A number that only grows. `value` may be added to directly where a call would cost too much."""
-
-    __slots__ = ("value",)
-
-    def __init__(self, spec: MetricSpec) -> None:
-        self.value: float = 0
-
-    def inc(self, amount: float = 1) -> None:
-        """Add `amount`."""
-        self.value += amount
-
-
-class Gauge:
-    """A number that goes up and down, or is read from a callback at each scrape."""
-
-    __slots__ = ("_read", "value")
-
-    def __init__(self, spec: MetricSpec) -> None:
-        self.value: float = 0
-        self._read: Callable[[], float] | None = None
-
-    def set(self, value: float) -> None:
-        """Set the value."""
-        self.value = value
-
-    def inc(self, amount: float = 1) -> None:
-        """Add `amount`."""
-        self.value += amount
-
-    def follow(self, read: Callable[[], float]) -> None:
-        """Call `read` for the value at every scrape."""
-        self._read = read
-
-    def current(self) -> float:
-        """Return the value as of now."""
-        return self.value if self._read is None else self._read()
-
-
-@dataclass(frozen=True, slots=True)
-class Distribution:
-    """A snapshot of a histogram: `counts[i]` observations fell into bucket `i`; the last bucket is unbounded."""
-
-    bounds: tuple[float, ...]
-    counts: tuple[int, ...]
-    sum: float
-
-    @property
-    def count(self) -> int:
-        """Number of observations."""
-        return sum(self.counts)
-
-    def __add__(self, other: Distribution) -> Distribution:
-        """Return both together; they must have the same bounds."""
-        return self._combine(other, 1)
-
-    def __sub__(self, earlier: Distribution) -> Distribution:
-        """Return the observations since `earlier`, a snapshot of the same histogram."""
-        return self._combine(earlier, -1)
-
-    def _combine(self, other: Distribution, sign: int) -> Distribution:
-        if self.bounds != other.bounds:
-            raise ValueError("these distributions have different buckets")
-        counts = tuple(mine + sign * theirs for mine, theirs in zip(self.counts, other.counts, strict=True))
-        return Distribution(self.bounds, counts, self.sum + sign * other.sum)
-
-    def quantile(self, q: float) -> float | None:
-        """Estimate the `q` quantile (0..1), linear within a bucket as Prometheus' histogram_quantile does.
-
-        Returns None without observations. An estimate never leaves its bucket, so its error is at most the bucket's
-        width; beyond the last bound that bound is returned.
-        """
-        if not 0 <= q <= 1:
-            raise ValueError(f"a quantile lies within 0..1: {q}")
-        total = self.count
-        if total == 0:
-            return None
-        rank = q * total
-        below = 0
-        for index, count in enumerate(self.counts):
-            if count and below + count >= rank:
-                if index == len(self.bounds):
-                    return self.bounds[-1]
-                upper = self.bounds[index]
-                lower = self.bounds[index - 1] if index else min(0.0, upper)
-                return lower + (upper - lower) * max(0.0, rank - below) / count
-            below += count
-        return self.bounds[-1]
-
-
-class Histogram:
-    """Counts observations by size. `bounds`, `counts` and `sum` are public for hot paths that inline `observe`."""
-
-    __slots__ = ("bounds", "counts", "sum")
-
-    def __init__(self, spec: MetricSpec) -> None:
-        self.bounds = spec.bounds
-        self.counts = [0] * (len(spec.bounds) + 1)
-        self.sum: float = 0.0
-
-    def observe(self, value: float) -> None:
-        """Count `value`, in the unit of the metric's name."""
-        self.counts[bisect_left(self.bounds, value)] += 1
-        self.sum += value
-
-    def snapshot(self) -> Distribution:
-        """Return the current contents."""
-        return Distribution(self.bounds, tuple(self.counts), self.sum)
-
-
-Child = TypeVar("Child", Counter, Gauge, Histogram)
-
-
-class Family(Generic[Child]):
-    """One metric with all its children, one per combination of label values."""
-
-    __slots__ = ("_children", "_make", "spec")
-
-    def __init__(self, spec: MetricSpec, make: Callable[[MetricSpec], Child]) -> None:
-        self.spec = spec
-        self._make: Callable[[MetricSpec], Child] = make
-        self._children: dict[tuple[str, ...], Child] = {}
-
-    def labels(self, *values: str) -> Child:
-        """Return the child for these label values, creating it if needed; hot paths should cache the result."""
-        child = self._children.get(values)
-        if child is None:
-            if len(values) != len(self.spec.labels):
-                raise ValueError(f"{self.spec.name} has the labels {self.spec.labels}, not {len(values)} of them")
-            # Label values must come from a small fixed set; this catches keys or paths used as labels.
-            if len(self._children) >= _CHILDREN_MAX:
-                raise ValueError(f"{self.spec.name} has more than {_CHILDREN_MAX} combinations of label values")
-            child = self._children[values] = self._make(self.spec)
-        return child
-
-    def children(self) -> Iterator[tuple[tuple[str, ...], Child]]:
-        """Iterate over label values and children, in the order in which they were made."""
-        yield from self._children.items()
-
-    def forget(self, *values: str) -> None:
-        """Drop the child of these label values (a shard that moved away), so that it is no longer shown."""
-        self._children.pop(values, None)
-
-
-AnyFamily = Family[Counter] | Family[Gauge] | Family[Histogram]
-
-
 class Registry:
-    """All metrics of a process, in the order in which they were defined."""
+    """The collector of all metrics of a node.
 
-    def __init__(self) -> None:
-        self._families: dict[str, AnyFamily] = {}
+    Unlike `CollectorRegistry`, it takes both `themis_queries` and `themis_queries_total`, and omits only what fails:
+    scrapes matter most when part of the node is failing. `on_failure` gets the name of that part and its exception.
+    """
+
+    def __init__(self, on_failure: Callable[[str, Exception], None]) -> None:
+        self._on_failure = on_failure
         self._hooks: list[Callable[[], None]] = []
+        self._collectors: dict[str, Callable[[], Iterable[Metric]]] = {}
 
-    def counter(self, spec: MetricSpec) -> Family[Counter]:
-        """Define a counter."""
-        return self._define(Family(_checked(spec, Kind.COUNTER), Counter))
+    def counter(self, spec: MetricSpec) -> Counter:
+        """Create and register a counter."""
+        counter = Counter(spec.name, spec.help, spec.labels, registry=None)
+        self.register(spec.name, counter.collect)
+        return counter
 
-    def gauge(self, spec: MetricSpec) -> Family[Gauge]:
-        """Define a gauge."""
-        return self._define(Family(_checked(spec, Kind.GAUGE), Gauge))
+    def gauge(self, spec: MetricSpec) -> Gauge:
+        """Create and register a gauge."""
+        gauge = Gauge(spec.name, spec.help, spec.labels, registry=None)
+        self.register(spec.name, gauge.collect)
+        return gauge
 
-    def histogram(self, spec: MetricSpec) -> Family[Histogram]:
-        """Define a histogram."""
-        return self._define(Family(_checked(spec, Kind.HISTOGRAM), Histogram))
+    def histogram(self, spec: MetricSpec) -> Histogram:
+        """Create and register a histogram without labels."""
+        histogram = Histogram(spec.bounds)
+        self.register(spec.name, lambda: histogram_families(spec, {(): histogram}))
+        return histogram
+
+    def register(self, name: str, collect: Callable[[], Iterable[Metric]]) -> None:
+        """Call `collect` at every scrape."""
+        if name in self._collectors:
+            raise ValueError(f"{name} is defined already")
+        self._collectors[name] = collect
 
     def before_scrape(self, hook: Callable[[], None]) -> None:
         """Call `hook` before every scrape, to copy statistics into metrics."""
         self._hooks.append(hook)
 
-    def hooks(self) -> tuple[Callable[[], None], ...]:
-        """Return the hooks to call before a scrape."""
-        return tuple(self._hooks)
+    def collect(self) -> Iterator[Metric]:
+        """Yield every metric, also those without samples."""
+        for hook in self._hooks:
+            try:
+                hook()
+            except Exception as error:
+                self._on_failure(getattr(hook, "__qualname__", repr(hook)), error)
+        for name, collect in self._collectors.items():
+            try:
+                yield from collect()
+            except Exception as error:
+                self._on_failure(name, error)
 
-    def families(self) -> tuple[AnyFamily, ...]:
-        """Return all metrics."""
-        return tuple(self._families.values())
 
-    def _define(self, family: Family[Child]) -> Family[Child]:
-        if family.spec.name in self._families:
-            raise ValueError(f"{family.spec.name} is defined already")
-        self._families[family.spec.name] = family
-        return family
+def family(spec: MetricSpec, values: Mapping[tuple[str, ...], float | None]) -> Metric:
+    """Return a counter or gauge with a sample for each tuple of label values, unless its value is None."""
+    kind = CounterMetricFamily if spec.kind is Kind.COUNTER else GaugeMetricFamily
+    metric = kind(spec.name, spec.help, labels=spec.labels)
+    for labels, value in values.items():
+        if value is not None:
+            metric.add_metric(labels, value)
+    return metric
 
 
-def _checked(spec: MetricSpec, kind: Kind) -> MetricSpec:
-    if spec.kind is not kind:
-        raise ValueError(f"{spec.name} is a {spec.kind}, not a {kind}")
-    if kind is Kind.HISTOGRAM and (not spec.bounds or list(spec.bounds) != sorted(set(spec.bounds))):
-        raise ValueError(f"{spec.name} needs bucket bounds in growing order")
-    if any(math.isnan(bound) or math.isinf(bound) for bound in spec.bounds):
-        raise ValueError(f"{spec.name}: bucket bounds must be finite; the last bucket is implicitly unbounded")
-    return spec
+def histogram_families(spec: MetricSpec, histograms: Mapping[tuple[str, ...], Histogram]) -> Iterator[Metric]:
+    """Yield the histograms of a metric under its name and its alias."""
+    names = [(spec.name, spec.help, 1)]
+    if spec.alias:
+        names.append((spec.alias.name, f"Alias of {spec.name}.", spec.alias.scale))
+    for name, text, scale in names:
+        metric = HistogramMetricFamily(name, text, labels=spec.labels)
+        bounds = [*[str(bound * scale) for bound in spec.bounds], "+Inf"]
+        for labels, histogram in histograms.items():
+            buckets = list(zip(bounds, accumulate(histogram.counts), strict=True))
+            metric.add_metric(labels, buckets, histogram.sum * scale)
+        yield metric
+
+
+def value_of(metric: Counter | Gauge) -> float:
+    """Return the value of a metric without labels, or of a child. It takes microseconds."""
+    (collected,) = metric.collect()
+    return collected.samples[0].value
+
+
+def set_total(counter: Counter, total: float) -> None:
+    """Make a counter show a total that a component keeps itself."""
+    counter.reset()
+    counter.inc(total)
+
+
+def retain(gauge: Gauge, label_values: Container[str]) -> None:
+    """Remove all other children of a gauge with one label."""
+    (collected,) = gauge.collect()
+    for sample in collected.samples:
+        (value,) = sample.labels.values()
+        if value not in label_values:
+            gauge.remove(value)

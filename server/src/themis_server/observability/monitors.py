@@ -13,7 +13,6 @@ from themis_server.observability.history import INTERVAL_MS, History
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
-from themis_server.observability.process import GcMonitor
 from themis_server.observability.sampling import Sampler
 
 __all__ = ["HistoryStore", "Monitors"]
@@ -42,7 +41,7 @@ class Monitors:
         self._instruments = instruments
         self._clock = clock
         self._loop_lag = LoopLagMonitor(instruments.event_loop_lag_seconds)
-        self._gc = GcMonitor(instruments.gc_collections, instruments.gc_pause_seconds)
+        self._gc = instruments.gc
         self._periodic: list[PeriodicTask] = []
 
     def start(self, store: HistoryStore) -> None:

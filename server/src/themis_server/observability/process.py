@@ -5,17 +5,20 @@ from __future__ import annotations
 import gc
 import resource
 import time
+from collections.abc import Iterator
 from typing import Final
 
 from msgspec import Struct
+from prometheus_client import Metric
 
 from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter, Family, Histogram, Registry
+from themis_server.observability.metrics import Registry, family
 from themis_server.portability import memory_of, open_descriptors, start_time_s
 
-__all__ = ["GcMonitor", "ProcessStats", "read_process", "watch_process"]
+__all__ = ["GcMonitor", "ProcessStats", "collect_process", "read_process"]
 
 _UNLIMITED: Final = resource.RLIM_INFINITY
+_STARTED_S: Final = start_time_s()
 
 
 class ProcessStats(Struct, frozen=True):
@@ -42,34 +45,30 @@ def read_process() -> ProcessStats:
     )
 
 
-def watch_process(registry: Registry) -> None:
-    """Export the process statistics at every scrape."""
-    cpu = registry.counter(definitions.PROCESS_CPU).labels()
-    gauges = {
-        "rss_bytes": registry.gauge(definitions.PROCESS_RSS),
-        "virtual_bytes": registry.gauge(definitions.PROCESS_VIRTUAL),
-        "open_fds": registry.gauge(definitions.PROCESS_OPEN_FDS),
-        "max_fds": registry.gauge(definitions.PROCESS_MAX_FDS),
-    }
-    registry.gauge(definitions.PROCESS_START_TIME).labels().set(start_time_s())
-
-    def refresh() -> None:
-        stats = read_process()
-        cpu.value = stats.cpu_s
-        for name, family in gauges.items():
-            value: int | None = getattr(stats, name)
-            if value is not None:
-                family.labels().set(value)
-
-    registry.before_scrape(refresh)
+def collect_process() -> Iterator[Metric]:
+    """Yield the process metrics. prometheus_client's `ProcessCollector` has none where /proc is missing."""
+    stats = read_process()
+    for spec, value in (
+        (definitions.PROCESS_CPU, stats.cpu_s),
+        (definitions.PROCESS_RSS, stats.rss_bytes),
+        (definitions.PROCESS_VIRTUAL, stats.virtual_bytes),
+        (definitions.PROCESS_OPEN_FDS, stats.open_fds),
+        (definitions.PROCESS_MAX_FDS, stats.max_fds),
+        (definitions.PROCESS_START_TIME, _STARTED_S),
+    ):
+        yield family(spec, {(): value})
 
 
 class GcMonitor:
-    """Counts runs of the garbage collector and times them while it is started."""
+    """Counts runs of the garbage collector and times them while it is started.
 
-    def __init__(self, collections: Family[Counter], pause_seconds: Histogram) -> None:
-        self._counters = [collections.labels(str(generation)) for generation in range(3)]
-        self._pause_seconds = pause_seconds
+    It takes no lock, and so uses no `Counter`: a collection may interrupt the scrape that holds that lock.
+    """
+
+    def __init__(self, registry: Registry) -> None:
+        self._runs: dict[tuple[str, ...], float] = {(str(generation),): 0 for generation in range(3)}
+        registry.register(definitions.GC_COLLECTIONS.name, lambda: [family(definitions.GC_COLLECTIONS, self._runs)])
+        self._pause_seconds = registry.histogram(definitions.GC_PAUSE)
         self._began_s = 0.0
 
     def start(self) -> None:
@@ -86,4 +85,4 @@ class GcMonitor:
             self._began_s = time.perf_counter()
         else:
             self._pause_seconds.observe(time.perf_counter() - self._began_s)
-            self._counters[info["generation"]].value += 1
+            self._runs[(str(info["generation"]),)] += 1

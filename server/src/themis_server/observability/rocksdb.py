@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Final
 
+from prometheus_client import Metric
+
 from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter, Family, Gauge, Kind, MetricSpec, Registry
+from themis_server.observability.metrics import MetricSpec, Registry, family
 
 __all__ = ["PROPERTIES", "RocksdbMetrics"]
 
@@ -32,12 +34,8 @@ class RocksdbMetrics:
     """Exports the statistics of the registered databases."""
 
     def __init__(self, registry: Registry) -> None:
-        self._families: dict[str, Family[Counter] | Family[Gauge]] = {
-            name: registry.counter(spec) if spec.kind is Kind.COUNTER else registry.gauge(spec)
-            for name, spec in PROPERTIES.items()
-        }
         self._readers: dict[str, Callable[[str], int | None]] = {}
-        registry.before_scrape(self._refresh)
+        registry.register("rocksdb", self._collect)
 
     def watch(self, db: str, read: Callable[[str], int | None]) -> None:
         """Export database `db` (`raft`, `data`); `read` returns an integer property, or None if it has none."""
@@ -46,8 +44,6 @@ class RocksdbMetrics:
     def forget(self, db: str) -> None:
         """Stop exporting `db`; call this before closing the database."""
         self._readers.pop(db, None)
-        for family in self._families.values():
-            family.forget(db)
 
     def read(self, db: str) -> dict[str, int]:
         """Return the statistics of `db` by unprefixed metric name (`sst_bytes`), for the admin API."""
@@ -55,9 +51,6 @@ class RocksdbMetrics:
         found = {spec.name.removeprefix("themis_rocksdb_"): reader(name) for name, spec in PROPERTIES.items()}
         return {name: value for name, value in found.items() if value is not None}
 
-    def _refresh(self) -> None:
-        for db, read in self._readers.items():
-            for name, family in self._families.items():
-                value = read(name)
-                if value is not None:
-                    family.labels(db).value = value
+    def _collect(self) -> Iterator[Metric]:
+        for name, spec in PROPERTIES.items():
+            yield family(spec, {(db,): read(name) for db, read in self._readers.items()})

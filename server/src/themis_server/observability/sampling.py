@@ -6,9 +6,10 @@ from collections.abc import Mapping
 from typing import Final
 
 from themis_server.clock import Clock
+from themis_server.observability.histogram import Distribution
 from themis_server.observability.history import HISTORY_METRICS, History
 from themis_server.observability.instruments import Instruments
-from themis_server.observability.metrics import Distribution
+from themis_server.observability.metrics import value_of
 from themis_server.observability.process import read_process
 
 _MS: Final = 1000
@@ -52,12 +53,12 @@ class Sampler:
             "p95_ms": _quantile_ms(requests, 0.95),
             "p99_ms": _quantile_ms(requests, 0.99),
             "fsync_p99_ms": _quantile_ms(syncs, 0.99),
-            "writes_waiting": instruments.proposals_in_flight.current(),
+            "writes_waiting": value_of(instruments.proposals_in_flight),
             "queries": instruments.take_query_peak(),
-            "connections": instruments.http_connections.current(),
+            "connections": instruments.http_connections,
             "cpu_cores": (process.cpu_s - self._before_cpu_s) / elapsed_s,
             "rss_bytes": process.rss_bytes,
-            "disk_free_bytes": instruments.disk_free_bytes.current() or None,
+            "disk_free_bytes": value_of(instruments.disk_free_bytes) or None,
             "event_loop_lag_p99_ms": _quantile_ms(lags, 0.99),
             "lag_entries": instruments.cluster.reachable_lag_entries,
         }

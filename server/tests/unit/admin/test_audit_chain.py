@@ -16,6 +16,7 @@ from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.audit.records import Record, decode_line, encode_line, time_of
 from themis_server.clock import ManualClock
 from themis_server.observability.instruments import Instruments
+from themis_server.observability.metrics import value_of
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, EncryptedWriter, data_key_number
 
@@ -247,7 +248,7 @@ async def test_a_flood_of_refusals_is_counted_and_displaces_nothing(tmp_path: Pa
     refusals = recorder.chains["refusals"].files
     assert _records(refusals, "refused")[-1].address == "another"
     assert _records(refusals, "notice")[-1].details["message"].startswith("5,900 events were dropped")
-    assert instruments.audit_dropped.labels("refusals").value == 5 * 5900
+    assert value_of(instruments.audit_dropped.labels("refusals")) == 5 * 5900
     assert _verify(recorder.chains["administration"]).events == 1
 
 
@@ -264,8 +265,8 @@ async def test_a_failing_disk_is_visible_and_its_losses_are_recorded(
         recorder.record(Record(TIME, "login", user=str(user)))
         await recorder.flush()
     assert "No space left on device" in recorder.failures()["logins"]
-    assert (instruments.audit_failing.value, chain.head) == (1, Head())
+    assert (value_of(instruments.audit_failing), chain.head) == (1, Head())
     disk.free = 1 << 40
     await recorder.flush()
-    assert (instruments.audit_failing.value, _users(disk)) == (0, [0, 1, 2, 3])
+    assert (value_of(instruments.audit_failing), _users(disk)) == (0, [0, 1, 2, 3])
     assert "6 events were dropped" in _verify(chain).notes[0]

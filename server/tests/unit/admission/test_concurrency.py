@@ -172,7 +172,7 @@ async def test_requests_whose_clients_have_left_give_way(monkeypatch):
 async def test_the_guard_is_active_only_around_a_stall(monkeypatch):
     monkeypatch.setattr(overload, "_CALM_S", 0.15)
     guard = overload.OverloadGuard(128, instruments := Instruments("test"), None)
-    instruments.http_connections.set(LIMIT_MIN + 1)
+    instruments.http_connections = LIMIT_MIN + 1
     guard.watch()
     await asyncio.sleep(0)
     assert not guard.is_active

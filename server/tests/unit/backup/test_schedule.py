@@ -24,6 +24,7 @@ from themis_server.backup.stream import End
 from themis_server.backup.writer import BackupWriter
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
+from themis_server.observability.metrics import value_of
 
 
 def _schedule(
@@ -45,7 +46,7 @@ async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_
             for _ in range(2):
                 await asyncio.gather(*[schedule.run_once() for schedule, _ in nodes])
             node.clock.advance(50)
-        assert {metrics.backup_last_success.value for _, metrics in nodes} == {start_ms / 1000 + 800}
+        assert {value_of(metrics.backup_last_success) for _, metrics in nodes} == {start_ms / 1000 + 800}
     kept = {
         (one.created_ms - start_ms) // 1000: repository.manifest(one).parent is None for one in repository.finished()
     }
@@ -110,12 +111,12 @@ async def test_a_failure_is_counted_and_retried_and_does_not_pass_for_a_backup(t
         await put(node, 1)
         await schedule.run_once()
         assert await schedule.run_once() == 60
-        assert (metrics.backup_failures.value, metrics.backup_last_success.value) == (1, 0)
+        assert (value_of(metrics.backup_failures), value_of(metrics.backup_last_success)) == (1, 0)
         assert (await schedule_state(node.store))[0].failure.startswith(f"node-1: cannot list {blocked}")
         blocked.unlink()
         node.clock.advance(60)
         await schedule.run_once()
-        assert metrics.backup_last_success.value == node.clock.unix_ms() / 1000
+        assert value_of(metrics.backup_last_success) == node.clock.unix_ms() / 1000
         state, _ = await schedule_state(node.store)
         assert (state.failure, [backup.is_full for backup in state.recent]) == ("", [True])
 

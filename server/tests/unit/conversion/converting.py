@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from prometheus_client import Counter
+
 from server.tests.unit.gateway.index_steps import UniqueSteps
 from server.tests.unit.gateway.references import CASCADE, Shop, foreign_key
 from server.tests.unit.inprocess import InProcess
@@ -14,8 +16,6 @@ from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.timeseries.json_input import parse_points
 
 PEOPLE = {f"p{n}": {"email": f"{n}@example.com"} for n in range(12)}
@@ -70,7 +70,7 @@ class Tenant(Shop):
 
     async def append(self, values: list[int]) -> None:
         points = parse_points(list(range(1, len(values) + 1)), "ms", {"n": values})
-        writer = PointWriter(self.node.gateway, self.node.clock, Counter(definitions.POINTS_DROPPED))
+        writer = PointWriter(self.node.gateway, self.node.clock, Counter("points_dropped", "", registry=None))
         await writer.append_input(BACKGROUND, "app", "cpu", [SeriesInput({"host": host}, points) for host in POINTS])
 
     async def contents(self) -> tuple[dict, dict, dict]:

@@ -23,6 +23,7 @@ from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.observability.instruments import Instruments
+from themis_server.observability.metrics import value_of
 from themis_server.storage.engine import EngineError
 from themis_server.worker.pool import WorkerPool
 
@@ -73,7 +74,7 @@ class QueryNode:
 
     def count(self, outcome: str) -> float:
         """Return how many queries have `ended` on a worker, or were `brief` or `remembered`."""
-        return self.instruments.queries.labels(outcome).value
+        return value_of(self.instruments.queries.labels(outcome))
 
 
 def routing_of(result: dict[str, Any]) -> tuple[str, int, int, int]:

@@ -11,6 +11,7 @@ from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.test_global_indexes import build, declare
 from server.tests.unit.inprocess import uuid
 from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.observability.metrics import value_of
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level
 
@@ -80,10 +81,10 @@ async def test_a_key_lookup_takes_one_round_except_on_the_leader(five):
     for node, rounds in [(nodes[0], 0), (nodes[4], 1)] * 2:
         calls, counter = cluster.wires[node.id].calls, node.instruments.query_routing.labels("single_shard")
         calls.clear()
-        before = counter.value
+        before = value_of(counter)
 
         assert routing_of(await node.run(BY_KEY, {"key": key_in(cluster, 1)})) == ("single_shard", 1, 1, rounds)
-        assert (len(calls), counter.value) == (rounds, before + 1)
+        assert (len(calls), value_of(counter)) == (rounds, before + 1)
 
 
 async def test_concurrent_requests_are_one_round_and_dependent_ones_two(five):

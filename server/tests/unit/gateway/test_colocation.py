@@ -3,6 +3,7 @@
 import asyncio
 
 import pytest
+from prometheus_client import Counter
 
 from server.tests.unit.backup.transfer import back_up, documents, restore
 from server.tests.unit.gateway import test_contract as contract
@@ -21,8 +22,6 @@ from themis_server.maintenance.verify.scan import Scan
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.ttl import TtlSweeper
 from themis_server.storage import keys
@@ -93,7 +92,7 @@ async def test_a_tenant_works_through_any_of_five_nodes_while_all_other_shards_a
         expiry = IndexRecord(0, "at", "ttl", ("at",), True, 0)
         await indexes.create(node.catalog, await shop.collection("notes"), expiry, lambda _: NO_EXTRAS)
         await shop.build_indexes()
-        writer = ExpiryWriter(leader.gateway, leader.clock, Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(leader.gateway, leader.clock, Counter("ttl_refused", "", registry=None))
         await TtlSweeper(leader.replicas, leader.catalog, writer.delete).run_once(18_000)
         assert list(await shop.rows("notes")) == ["n19"]
         assert groups_with_rows(leader) == {2}

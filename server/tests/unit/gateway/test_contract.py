@@ -17,6 +17,7 @@ from functools import wraps
 import msgspec
 import orjson
 import pytest
+from prometheus_client import Counter
 
 from server.tests.memory_engine import MemoryEngine, MemoryView
 from server.tests.unit.gateway.test_catalog_sync import hold_back
@@ -49,8 +50,6 @@ from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.update_operators import parse_changes
@@ -270,7 +269,7 @@ async def update(node, n):
 
 
 async def append(node, n):
-    writer = PointWriter(node.gateway, node.clock, Counter(definitions.POINTS_DROPPED))
+    writer = PointWriter(node.gateway, node.clock, Counter("points_dropped", "", registry=None))
     await writer.append_input(
         BACKGROUND, "app", "cpu", [SeriesInput({"host": "a"}, parse_points([n], "ms", {"n": [n]}))]
     )

@@ -4,6 +4,7 @@ import asyncio
 import unicodedata
 
 import pytest
+from prometheus_client import Counter
 
 from server.tests.unit.gateway.references import (
     CASCADE,
@@ -27,8 +28,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.foreign_key_changes import check_collection_drop, check_index_drop, plan_schema
 from themis_server.metadata.schemas import SchemaRecord
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
+from themis_server.observability.metrics import value_of
 from themis_server.shard import ttl
 from themis_server.statemachine.command import WriteOp
 
@@ -303,13 +303,13 @@ async def test_expiry_cascades_and_passes_restricted_parents_by(shop, monkeypatc
     index = IndexRecord(0, "until", "ttl", ("until",), True, 0)
     await indexes.create(shop.node.catalog, await shop.collection("customers"), index, lambda _: NO_EXTRAS)
     await shop.build_indexes()
-    counter = Counter(definitions.TTL_REFUSED)
+    counter = Counter("ttl_refused", "", registry=None)
     writer = ExpiryWriter(shop.node.gateway, shop.node.clock, counter)
     sweeper = ttl.TtlSweeper(shop.node.replicas, shop.node.catalog, writer.delete)
     while await sweeper.run_once(1_000_000):
-        assert counter.value <= 40
+        assert value_of(counter) <= 40
     assert not await sweeper.run_once(1_000_001)
-    assert counter.value == 40
+    assert value_of(counter) == 40
     assert (await shop.rows("customers")).keys() == (await shop.rows("carts")).keys() == set(map(str, range(40)))
 
 
@@ -319,7 +319,7 @@ async def test_expiry_pauses_a_parent_whose_cascade_is_too_large(shop, monkeypat
     versions = {
         uuid_to_bytes(address(one)[1]): (await shop.put(one)).version for one in ("customers/ann", "customers/bob")
     }
-    writer = ExpiryWriter(shop.node.gateway, shop.node.clock, Counter(definitions.TTL_REFUSED))
+    writer = ExpiryWriter(shop.node.gateway, shop.node.clock, Counter("ttl_refused", "", registry=None))
     customers = await shop.collection("customers")
     monkeypatch.setattr(transaction, "WRITES_MAX", 2)
     await shop.put("orders/o2", customer="ann")

@@ -6,6 +6,7 @@ import random
 import orjson
 import pytest
 from msgspec.structs import replace
+from prometheus_client import Counter
 
 from server.tests.unit.gateway.index_steps import GlobalSteps
 from server.tests.unit.gateway.references import CASCADE, SET_NULL, Shop, foreign_key
@@ -38,7 +39,6 @@ from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
-from themis_server.observability import definitions, metrics
 from themis_server.query.execution.routed_scan import routed
 from themis_server.query.indexing.copies import WHOLE_BYTES_MAX, original_of
 from themis_server.shard import probe_reader
@@ -271,7 +271,7 @@ async def test_an_expiry_and_its_cascades_remove_copies(action):
         assert await check(node) == 3
 
         await node.shards.await_intents()
-        writer = ExpiryWriter(node.gateway, node.clock, metrics.Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(node.gateway, node.clock, Counter("ttl_refused", "", registry=None))
         await TtlSweeper(node.replicas, node.catalog, writer.delete).run_once(10_000)
 
         assert await check(node) == 1

@@ -16,6 +16,7 @@ from themis_server.gateway.series import range_extension
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.gateway.series.writer import BeyondRetention, SamplesInput, SeriesInput
+from themis_server.observability.metrics import value_of
 from themis_server.timeseries.json_input import parse_points, parse_samples
 
 NOW = 20_089 * DAY_MS
@@ -47,7 +48,7 @@ async def test_points_that_retention_would_remove_are_refused_and_the_others_sta
         await node.write("raw", HOST, [edge - 1, edge, 5, edge + 1], n=[2, 3, 4, None], word=["a", None, "c", "d"])
 
     await node.pack()
-    assert (raised.value.written, raised.value.dropped, node.expired.value) == (2, 2, 2)
+    assert (raised.value.written, raised.value.dropped, value_of(node.expired)) == (2, 2, 2)
     assert await values(node, "raw") == [{"n": [3, None, 1], "word": [None, "d", None]}]
 
 

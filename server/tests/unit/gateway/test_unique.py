@@ -6,6 +6,7 @@ import random
 from collections import Counter
 
 import orjson
+import prometheus_client
 import pytest
 
 from server.tests.unit.gateway.index_steps import UniqueSteps
@@ -26,7 +27,6 @@ from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import Duplicate, IndexRecord, Uniqueness
-from themis_server.observability import definitions, metrics
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.ttl import TtlSweeper
@@ -322,7 +322,7 @@ async def test_an_expired_document_frees_its_value():
         indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        writer = ExpiryWriter(node.gateway, node.clock, metrics.Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(node.gateway, node.clock, prometheus_client.Counter("ttl_refused", "", registry=None))
         await TtlSweeper(node.replicas, node.catalog, writer.delete).run_once(10_000)
         await write(node, 3, v=1)
         assert await check(node) == {2: 2, 3: 1}

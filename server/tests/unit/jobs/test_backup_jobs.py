@@ -19,6 +19,7 @@ from themis_server.metadata import collection_changes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.node.job_metrics import watch_jobs
 from themis_server.observability.instruments import Instruments
+from themis_server.observability.metrics import value_of
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium
@@ -154,7 +155,7 @@ def test_a_restore_waits_for_its_storage_and_counts_as_stalled_unless_it_is_paus
         def stalled_s():
             for hook in metrics.registry.hooks():
                 hook()
-            return metrics.job_stalled.labels("restore").value
+            return value_of(metrics.job_stalled.labels("restore"))
 
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(FolderStorage, "read", unavailable)

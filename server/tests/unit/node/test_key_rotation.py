@@ -477,4 +477,4 @@ async def test_status_counts_every_byte_once_and_unknown_files_as_plaintext(path
         assert (status.coverage.encrypted_bytes, status.coverage.total_bytes) == (encrypted, encrypted + 5013)
         sizes = {"older": encrypted - added.stat().st_size, "newest": added.stat().st_size, "none": 5013}
         assert [usage.size_bytes for usage in status.keys.data_keys] == [sizes["older"], sizes["newest"]]
-        assert {label: gauge.current() for (label,), gauge in node.instruments.encryption_bytes.children()} == sizes
+        assert {one.labels["key"]: one.value for one in node.instruments.encryption_bytes.collect()[0].samples} == sizes

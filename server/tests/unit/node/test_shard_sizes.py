@@ -13,7 +13,7 @@ async def measured(node: InProcess) -> dict[str, float]:
     gauge = Instruments("0.1.0").shard_bytes
     gauge.labels("shard_999").set(1)
     await ShardSizes(node.replicas, node.topology, node.catalog, gauge).measure()
-    return {shard: child.value for (shard,), child in gauge.children()}
+    return {sample.labels["shard"]: sample.value for sample in gauge.collect()[0].samples}
 
 
 async def test_each_node_reports_the_sizes_of_the_shards_that_it_leads_and_no_others(cluster: InProcessCluster) -> None:

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import math
 import re
 
 import pytest
@@ -39,6 +40,7 @@ def test_names_follow_the_rules(spec: MetricSpec) -> None:
     assert not re.search(r"_(ms|milliseconds|kb|mb|percent)(_|$)", spec.name)
     assert spec.help.endswith(".")
     assert all(re.fullmatch(r"[a-z]+", label) and label != "le" for label in spec.labels)
+    assert list(spec.bounds) == sorted(set(filter(math.isfinite, spec.bounds)))
     assert bool(spec.bounds) == (spec.kind is Kind.HISTOGRAM)
 
 

@@ -2,14 +2,14 @@ from __future__ import annotations
 
 import io
 import logging
+import re
 
 from prometheus_client.parser import text_string_to_metric_families
 
 from themis_server.observability.definitions import ALL_METRICS
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import configure
-from themis_server.observability.metrics import Histogram
-from themis_server.observability.read_path import REPLICA_LAG
+from themis_server.observability.metrics import value_of
 
 
 def scraped(instruments: Instruments) -> dict[tuple[str, frozenset[tuple[str, str]]], float]:
@@ -74,9 +74,7 @@ def test_all_operations_together_have_one_distribution() -> None:
 
 def test_an_alias_in_milliseconds_scales_bounds_and_sum_but_not_counts() -> None:
     instruments = Instruments("0.1.0")
-    (lag,) = [one.labels() for one in instruments.registry.families() if one.spec is REPLICA_LAG]
-    assert isinstance(lag, Histogram)
-    lag.observe(0.25)
+    instruments.read_path.replica_lag_seconds.observe(0.25)
 
     samples = scraped(instruments)
 
@@ -87,9 +85,10 @@ def test_an_alias_in_milliseconds_scales_bounds_and_sum_but_not_counts() -> None
 
 
 def test_every_defined_metric_has_an_instrument() -> None:
-    defined = {family.spec.name for family in Instruments("0.1.0").registry.families()}
+    defined = re.findall(r"(?m)^# TYPE (\S+) (\S+)$", Instruments("0.1.0").render().decode())
 
-    assert defined == {spec.name for spec in ALL_METRICS}
+    aliases = [(spec.alias.name, spec.kind) for spec in ALL_METRICS if spec.alias]
+    assert sorted(defined) == sorted([(spec.name, spec.kind) for spec in ALL_METRICS] + aliases)
 
 
 def test_lost_log_lines_are_shown(stream: io.StringIO) -> None:
@@ -108,12 +107,12 @@ def test_lost_log_lines_are_shown(stream: io.StringIO) -> None:
 def test_a_failing_metric_is_counted_and_logged(stream: io.StringIO) -> None:
     configure(format="json", stream=stream)
     instruments = Instruments("0.1.0")
-    instruments.ready.follow(lambda: 1 // 0)
+    instruments.ready.set_function(lambda: 1 // 0)
 
     figures = scraped(instruments)
 
     assert ("themis_ready", frozenset()) not in figures
-    assert instruments.metric_failures.value == 1
+    assert value_of(instruments.metric_failures) == 1
     assert '"event":"metric.failed"' in stream.getvalue()
     assert "ZeroDivisionError" in stream.getvalue()
 
@@ -124,10 +123,13 @@ def test_a_multiplexed_request_counts_as_its_parts_unless_it_is_refused() -> Non
 
     for operation in (carrier, carrier, part, part):
         operation.begin()
-    assert instruments.http_in_flight.value == 2
+    assert scraped(instruments)["themis_http_requests_in_flight", frozenset()] == 2
     for operation, status in ((part, 200), (part, 404), (carrier, 200), (carrier, 503)):
         operation.end(status, 0.01)
 
     assert (part.requests, carrier.requests, carrier.errors) == (2, 1, 1)
-    assert (instruments.all_durations().count, instruments.http_in_flight.value) == (3, 0)
+    assert (instruments.all_durations().count, scraped(instruments)["themis_http_requests_in_flight", frozenset()]) == (
+        3,
+        0,
+    )
     assert scraped(instruments)["themis_http_multiplexed_requests_total", frozenset()] == 1

@@ -6,11 +6,11 @@ import time
 
 import pytest
 
+from themis_server.observability.histogram import Histogram
 from themis_server.observability.log import configure
 from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
-from themis_server.observability.metrics import Histogram, Kind, MetricSpec
 
-LAG = MetricSpec("lag_seconds", Kind.HISTOGRAM, "Lag.", (), (0.01, 0.05, 1.0))
+BOUNDS = (0.01, 0.05, 1.0)
 
 
 async def test_a_periodic_call_repeats_until_stopped() -> None:
@@ -66,7 +66,7 @@ async def test_it_starts_once() -> None:
 
 @pytest.mark.medium
 async def test_a_blocked_loop_shows_as_lag() -> None:
-    histogram = Histogram(LAG)
+    histogram = Histogram(BOUNDS)
     monitor = LoopLagMonitor(histogram, interval_s=0.001)
     monitor.start()
 

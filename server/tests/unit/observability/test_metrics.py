@@ -1,151 +1,119 @@
 from __future__ import annotations
 
-import bisect
 import math
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from prometheus_client import Metric, generate_latest
+from prometheus_client.parser import text_string_to_metric_families
 
-from themis_server.observability.metrics import Distribution, Histogram, Kind, MetricSpec, Registry
+from themis_server.observability.metrics import Kind, MetricSpec, Registry, retain, set_total, value_of
 
-REQUESTS = MetricSpec("requests_total", Kind.COUNTER, "Requests.", ("operation",))
+pytestmark = pytest.mark.medium
+
+OPERATION = MetricSpec("requests_total", Kind.COUNTER, "Requests.", ("operation", "status"))
 DEPTH = MetricSpec("depth", Kind.GAUGE, "Depth.")
-SECONDS = MetricSpec("seconds", Kind.HISTOGRAM, "Time.", (), (0.1, 0.5, 1.0, 5.0))
-
-observations = st.lists(st.floats(0, 10, allow_nan=False), min_size=1, max_size=200)
+SECONDS = MetricSpec("took_seconds", Kind.HISTOGRAM, "Time.", (), (0.1, 1))
 
 
-def filled(values: list[float]) -> Histogram:
-    histogram = Histogram(SECONDS)
+def fail(name: str, failed: Exception) -> None:
+    raise AssertionError(name) from failed
+
+
+def parsed(registry: Registry) -> dict[str, Metric]:
+    return {one.name: one for one in text_string_to_metric_families(generate_latest(registry).decode())}
+
+
+def test_a_scrape_has_the_defined_series_and_bounds_and_no_others() -> None:
+    registry = Registry(fail)
+    registry.counter(OPERATION).labels("getEntity", "200").inc(3)
+    registry.gauge(DEPTH).set(True)
+    histogram = registry.histogram(SECONDS)
+    for value in (0.05, 0.5, 0.5, 7.0):
+        histogram.observe(value)
+
+    assert generate_latest(registry).decode() == (
+        "# HELP requests_total Requests.\n"
+        "# TYPE requests_total counter\n"
+        'requests_total{operation="getEntity",status="200"} 3.0\n'
+        "# HELP depth Depth.\n"
+        "# TYPE depth gauge\n"
+        "depth 1.0\n"
+        "# HELP took_seconds Time.\n"
+        "# TYPE took_seconds histogram\n"
+        'took_seconds_bucket{le="0.1"} 1.0\n'
+        'took_seconds_bucket{le="1"} 3.0\n'
+        'took_seconds_bucket{le="+Inf"} 4.0\n'
+        "took_seconds_count 4.0\n"
+        "took_seconds_sum 8.05\n"
+    )
+
+
+@given(st.lists(st.floats(0, 5), max_size=50))
+def test_buckets_are_cumulative_and_end_in_the_count(values: list[float]) -> None:
+    registry = Registry(fail)
+    histogram = registry.histogram(SECONDS)
     for value in values:
         histogram.observe(value)
-    return histogram
+
+    samples = parsed(registry)["took_seconds"].samples
+
+    buckets = [sample.value for sample in samples if sample.name.endswith("_bucket")]
+    assert buckets == [sum(value <= bound for value in values) for bound in (0.1, 1.0, math.inf)]
+    assert [sample.value for sample in samples if sample.name.endswith("_count")] == [len(values)]
 
 
-def test_a_counter_counts_by_label_and_the_child_is_resolved_once() -> None:
-    family = Registry().counter(REQUESTS)
-    child = family.labels("getEntity")
+def test_hooks_run_before_every_scrape() -> None:
+    registry = Registry(fail)
+    gauge = registry.gauge(DEPTH)
+    registry.before_scrape(gauge.inc)
 
-    child.inc()
-    child.inc(2)
-
-    assert family.labels("getEntity") is child
-    assert child.value == 3
-    assert [values for values, _ in family.children()] == [("getEntity",)]
+    assert [parsed(registry)["depth"].samples[0].value for _ in range(3)] == [1, 2, 3]
 
 
-def test_a_gauge_goes_up_and_down_or_follows_a_function() -> None:
-    gauge = Registry().gauge(DEPTH).labels()
+def test_a_failing_metric_is_reported_and_omitted() -> None:
+    failures: dict[str, Exception] = {}
+    registry = Registry(failures.__setitem__)
+    registry.counter(OPERATION).labels("a", "200").inc()
+    registry.gauge(DEPTH).set_function(lambda: 1 // 0)
 
-    gauge.set(5)
-    gauge.inc()
-    gauge.inc(-2)
-    assert gauge.current() == 4
+    def broken() -> None:
+        raise OSError("gone")
 
-    gauge.follow(lambda: 7)
-    assert gauge.current() == 7
+    registry.before_scrape(broken)
 
+    text = generate_latest(registry).decode()
 
-def test_an_observation_on_a_bound_belongs_to_the_bucket_below_it() -> None:
-    assert filled([0.1, 0.100001, 5.0, 5.1]).snapshot().counts == (1, 1, 0, 1, 1)
-
-
-@pytest.mark.medium
-@given(observations)
-def test_a_histogram_loses_nothing(values: list[float]) -> None:
-    snapshot = filled(values).snapshot()
-
-    assert snapshot.count == len(values)
-    assert snapshot.sum == pytest.approx(math.fsum(values))
-
-
-@pytest.mark.medium
-@given(observations, st.floats(0, 1))
-def test_an_estimated_quantile_lies_in_the_bucket_of_the_true_one(values: list[float], q: float) -> None:
-    estimate = filled(values).snapshot().quantile(q)
-
-    true = sorted(values)[max(0, math.ceil(q * len(values)) - 1)]
-    bucket = bisect.bisect_left(SECONDS.bounds, true)
-    lower = SECONDS.bounds[bucket - 1] if bucket else 0.0
-    upper = SECONDS.bounds[min(bucket, len(SECONDS.bounds) - 1)]
-    assert estimate is not None
-    assert lower - 1e-9 <= estimate <= upper + 1e-9
-
-
-def test_a_quantile_is_linear_within_its_bucket() -> None:
-    assert filled([0.6] * 10).snapshot().quantile(0.5) == pytest.approx(0.75)
-
-
-def test_without_observations_there_is_no_quantile() -> None:
-    assert Histogram(SECONDS).snapshot().quantile(0.5) is None
-
-
-@pytest.mark.parametrize("q", [-0.1, 1.1, math.nan])
-def test_a_quantile_outside_of_0_to_1_is_refused(q: float) -> None:
-    with pytest.raises(ValueError, match=r"within 0\.\.1"):
-        filled([1.0]).snapshot().quantile(q)
-
-
-@pytest.mark.medium
-@given(observations, observations)
-def test_what_came_since_a_snapshot_is_the_difference(before: list[float], after: list[float]) -> None:
-    histogram = filled(before)
-    earlier = histogram.snapshot()
-
-    for value in after:
-        histogram.observe(value)
-
-    since = histogram.snapshot() - earlier
-    assert since.counts == filled(after).snapshot().counts
-    assert (earlier + since).counts == histogram.snapshot().counts
-
-
-def test_distributions_of_other_buckets_do_not_mix() -> None:
-    with pytest.raises(ValueError, match="different buckets"):
-        filled([1.0]).snapshot() + Distribution((1.0,), (0, 0), 0.0)
+    assert "depth" not in text
+    assert 'requests_total{operation="a",status="200"} 1' in text
+    assert [type(failed) for failed in failures.values()] == [OSError, ZeroDivisionError]
+    assert any("broken" in name for name in failures)
 
 
 def test_a_name_is_defined_once() -> None:
-    registry = Registry()
-    registry.counter(REQUESTS)
+    registry = Registry(fail)
+    registry.counter(OPERATION)
 
     with pytest.raises(ValueError, match="defined already"):
-        registry.counter(REQUESTS)
+        registry.counter(OPERATION)
 
 
-@pytest.mark.parametrize("bounds", [(), (1.0, 0.5), (1.0, 1.0), (1.0, math.inf)])
-def test_bounds_grow_and_are_finite(bounds: tuple[float, ...]) -> None:
-    with pytest.raises(ValueError, match=r"bound"):
-        Registry().histogram(MetricSpec("h", Kind.HISTOGRAM, "H.", (), bounds))
+def test_a_copied_total_replaces_the_one_before() -> None:
+    counter = Registry(fail).counter(OPERATION).labels("a", "200")
+
+    set_total(counter, 5)
+    set_total(counter, 7)
+
+    assert value_of(counter) == 7
 
 
-def test_a_metric_is_used_as_what_it_is_defined() -> None:
-    with pytest.raises(ValueError, match="is a counter, not a gauge"):
-        Registry().gauge(REQUESTS)
+def test_children_that_are_not_retained_are_gone() -> None:
+    registry = Registry(fail)
+    gauge = registry.gauge(MetricSpec("size", Kind.GAUGE, "Size.", ("shard",)))
+    for shard in "abc":
+        gauge.labels(shard).set(1)
 
+    retain(gauge, {"b", "never there"})
 
-def test_a_child_has_a_value_for_every_label() -> None:
-    with pytest.raises(ValueError, match="has the labels"):
-        Registry().counter(REQUESTS).labels()
-
-
-def test_label_values_cannot_grow_without_bound() -> None:
-    family = Registry().counter(REQUESTS)
-
-    for number in range(5_000):
-        family.labels(str(number))
-
-    assert family.labels("17").value == 0
-    with pytest.raises(ValueError, match="more than 5000 combinations"):
-        family.labels("one more")
-
-
-def test_a_forgotten_child_is_gone() -> None:
-    family = Registry().counter(REQUESTS)
-    family.labels("a").inc()
-
-    family.forget("a")
-    family.forget("never there")
-
-    assert list(family.children()) == []
+    assert [sample.labels for sample in parsed(registry)["size"].samples] == [{"shard": "b"}]

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import re
 from pathlib import Path
 
 import pytest
@@ -26,7 +27,7 @@ async def test_monitors_start_and_stop_as_one(tmp_path: Path) -> None:
 
     assert asyncio.all_tasks() == tasks
     assert gc.callbacks == callbacks
-    assert instruments.gc_pause_seconds.snapshot().count >= 1
+    assert float(re.search(rb"\npython_gc_pause_seconds_count (.*)", instruments.render())[1]) >= 1
     assert (tmp_path / "history").exists()
 
 

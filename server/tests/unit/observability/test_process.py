@@ -7,10 +7,8 @@ import time
 
 import pytest
 
-from themis_server.observability import definitions
-from themis_server.observability.exposition import render
 from themis_server.observability.metrics import Registry
-from themis_server.observability.process import GcMonitor, read_process, watch_process
+from themis_server.observability.process import GcMonitor, collect_process, read_process
 
 linux_only = pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs /proc")
 
@@ -40,31 +38,29 @@ def test_an_opened_file_counts() -> None:
 
 @linux_only
 def test_they_are_read_at_every_scrape() -> None:
-    registry = Registry()
-    watch_process(registry)
+    figures = {sample.name: sample.value for metric in collect_process() for sample in metric.samples}
 
-    lines = render(registry, lambda name, failed: None).decode().splitlines()
-
-    figures = dict(line.split() for line in lines if not line.startswith("#"))
-    assert int(figures["process_resident_memory_bytes"]) > 1 << 20
-    assert int(figures["process_open_fds"]) > 0
-    assert time.time() - 3600 * 24 < float(figures["process_start_time_seconds"]) <= time.time()
+    assert figures["process_resident_memory_bytes"] > 1 << 20
+    assert figures["process_open_fds"] > 0
+    assert time.time() - 3600 * 24 < figures["process_start_time_seconds"] <= time.time()
 
 
 @pytest.mark.medium
 def test_runs_of_the_garbage_collector_are_counted_while_watched() -> None:
-    registry = Registry()
-    collections = registry.counter(definitions.GC_COLLECTIONS)
-    pause = registry.histogram(definitions.GC_PAUSE).labels()
-    monitor = GcMonitor(collections, pause)
+    registry = Registry(lambda name, failed: pytest.fail(name))
+    monitor = GcMonitor(registry)
+
+    def scraped(name: str, **labels: str) -> float:
+        (value,) = [one.value for metric in registry.collect() for one in metric.samples if one[:2] == (name, labels)]
+        return value
 
     monitor.start()
     gc.collect()
     monitor.stop()
-    seen = collections.labels("2").value
+    seen = scraped("python_gc_collections_total", generation="2")
     gc.collect()
     monitor.stop()
 
     assert seen >= 1
-    assert collections.labels("2").value == seen
-    assert pause.snapshot().count >= 1
+    assert scraped("python_gc_collections_total", generation="2") == seen
+    assert scraped("python_gc_pause_seconds_count") >= 1

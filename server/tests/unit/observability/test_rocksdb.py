@@ -3,8 +3,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import rocksdict
+from prometheus_client import generate_latest
 
-from themis_server.observability.exposition import render
 from themis_server.observability.metrics import Registry
 from themis_server.observability.rocksdb import PROPERTIES, RocksdbMetrics
 
@@ -14,21 +14,21 @@ def fail(name: str, failed: Exception) -> None:
 
 
 def test_every_property_is_shown_by_database_until_it_is_forgotten() -> None:
-    registry = Registry()
+    registry = Registry(fail)
     figures = RocksdbMetrics(registry)
     figures.watch("raft", lambda name: 1)
     figures.watch("data", lambda name: None if name == "rocksdb.block-cache-usage" else 2)
 
-    text = render(registry, fail).decode()
+    text = generate_latest(registry).decode()
 
-    assert 'themis_rocksdb_sst_bytes{db="raft"} 1\n' in text
-    assert 'themis_rocksdb_sst_bytes{db="data"} 2\n' in text
+    assert 'themis_rocksdb_sst_bytes{db="raft"} 1.0\n' in text
+    assert 'themis_rocksdb_sst_bytes{db="data"} 2.0\n' in text
     assert 'themis_rocksdb_block_cache_bytes{db="data"}' not in text
     assert "block_cache_bytes" not in figures.read("data")
     assert figures.read("raft")["background_errors_total"] == 1
 
     figures.forget("raft")
-    assert 'db="raft"' not in render(registry, fail).decode()
+    assert 'db="raft"' not in generate_latest(registry).decode()
 
 
 def test_rocksdb_knows_every_property_we_ask_for(tmp_path: Path) -> None:

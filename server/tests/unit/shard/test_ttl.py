@@ -9,6 +9,7 @@ from typing import Any
 
 import orjson
 import pytest
+from prometheus_client import Counter
 
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
@@ -16,8 +17,6 @@ from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.observability import definitions
-from themis_server.observability.metrics import Counter
 from themis_server.shard import ttl
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
@@ -59,7 +58,7 @@ async def _expire(moments: Sequence[Any], *hours: int) -> tuple[list[list[Any]],
         indexing = IndexBuilder(node.replicas, node.catalog, StepSizes(lambda: 0.0))
         while [steps async for steps in indexing.steps()]:
             pass
-        writer = ExpiryWriter(node.gateway, node.clock, Counter(definitions.TTL_REFUSED))
+        writer = ExpiryWriter(node.gateway, node.clock, Counter("ttl_refused", "", registry=None))
         sweeper, left, steps = ttl.TtlSweeper(node.replicas, node.catalog, writer.delete), [], 0
         for hour in hours:
             steps = 1

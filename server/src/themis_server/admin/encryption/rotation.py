@@ -106,8 +106,8 @@ class KeyRotator:
         self._activity = _REWRITING
         self._failure: str | None = None
         since = instruments.encryption_key_since
-        since.labels("master").follow(lambda: keyring.master_key_since_ms // 1000)
-        since.labels("data").follow(lambda: min(keyring.created_ms.values()) // 1000)
+        since.labels("master").set_function(lambda: keyring.master_key_since_ms // 1000)
+        since.labels("data").set_function(lambda: min(keyring.created_ms.values()) // 1000)
 
     async def status(self) -> models.NodeEncryption:
         """Describe the files and the keys."""

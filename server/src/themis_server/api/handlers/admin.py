@@ -23,6 +23,7 @@ from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found
 from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, MINUTES_MAX, Row, remap_columns, step_of
 from themis_server.observability.instruments import Instruments, OperationMetrics
+from themis_server.observability.metrics import value_of
 from themis_server.observability.monitors import Monitors
 from themis_server.observability.process import read_process
 from themis_server.peer.identity import Identity
@@ -218,7 +219,7 @@ class AdminHandlers:
             "log_bytes": sum(group.log_bytes for group in groups),
             "fsyncs_total": syncs.count,
             "entries_per_fsync_avg": round(entries.sum / entries.count, 2) if entries.count else 0.0,
-            "proposals_in_flight": self._instruments.proposals_in_flight.current(),
+            "proposals_in_flight": int(value_of(self._instruments.proposals_in_flight)),
         }
 
     def _process(self) -> dict[str, object]:

@@ -9,6 +9,8 @@ from functools import partial
 from itertools import compress
 from typing import Final, cast
 
+from prometheus_client import Counter
+
 from themis_server._generated.urn import InvalidUrn, parse_prefix
 from themis_server.api.call import Call
 from themis_server.api.consistency import ErrorWithHeaders
@@ -20,7 +22,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import MODEL, BeyondRetention, PointWriter, SeriesInput
-from themis_server.observability.metrics import Counter, Family
 from themis_server.security.rights import Principal
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
@@ -56,7 +57,7 @@ class AgentHandlers:
     """Handlers for the InfluxDB and Prometheus protocols."""
 
     def __init__(
-        self, gateway: Gateway, appending: PointWriter, reading: PointReader, clock: Clock, dropped: Family[Counter]
+        self, gateway: Gateway, appending: PointWriter, reading: PointReader, clock: Clock, dropped: Counter
     ) -> None:
         self._histograms = dropped.labels("histogram")
         self._exemplars = dropped.labels("exemplar")

@@ -22,7 +22,6 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata import packed_tokens
 from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
-from themis_server.observability import exposition
 from themis_server.observability.instruments import Instruments
 
 FEATURES = (
@@ -171,7 +170,7 @@ class SystemHandlers:
     async def metrics(self, call: Call) -> Response:
         """Return the metrics in Prometheus' text format."""
         call.query()
-        return Response(200, self._instruments.render(), media_type=exposition.CONTENT_TYPE)
+        return Response(200, self._instruments.render(), media_type="text/plain; version=0.0.4; charset=utf-8")
 
     async def openapi(self, call: Call) -> Response:
         """Return the OpenAPI document that this server was built from."""

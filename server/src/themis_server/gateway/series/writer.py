@@ -10,6 +10,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 import numpy as np
 from numpy.typing import NDArray
+from prometheus_client import Counter
 
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
@@ -21,7 +22,6 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
-from themis_server.observability.metrics import Counter
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text
 from themis_server.timeseries.columns import by_kind, kind_of
