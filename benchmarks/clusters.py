@@ -165,7 +165,6 @@ def running(
     encrypted: bool = False,
     has_client_tls: bool = False,
     program: str = "",
-    defaults: str = "0.7",
     **settings: str,
 ) -> Iterator[Cluster]:
     """Form a cluster, wait until its leaders are balanced, and kill it on exit.
@@ -178,17 +177,14 @@ def running(
         encrypted: Whether its nodes are encrypted even without `--encrypted`.
         has_client_tls: Whether the client ports speak HTTPS.
         program: The `themis-server` of another build.
-        defaults: The setting `defaults`; empty for the released ones.
         settings: Overrides for all nodes, `section__key="value"`.
 
     Raises:
         ServerError: The cluster failed to form.
     """
-    may_split = bool(defaults) and not program  # another build may not know the setting
-    if shards and may_split:
+    if shards:
         settings["cluster__auto_split"] = "false"
     plan = forming.Plan(
-        defaults=defaults,
         directory=directory,
         nodes=count,
         base_port=ports.block(),
@@ -205,7 +201,7 @@ def running(
         raise servers.ServerError(str(error)) from error
     cluster = Cluster(state)
     try:
-        if may_split and not shards:
+        if not shards:
             wait_for_first_split(cluster)
         cluster.wait_balanced()
         yield cluster

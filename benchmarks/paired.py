@@ -116,7 +116,7 @@ def main(arguments: Sequence[str]) -> int:
     if not requests and not transactions:
         parser.error(f"no request matches {options.only!r}; see benchmarks/application/")
     release = previous.prepare()
-    builds: dict[str, dict[str, Any]] = {"now": {}, release.version: {"program": str(release.program), "defaults": ""}}
+    builds: dict[str, dict[str, Any]] = {"now": {}, release.version: {"program": str(release.program)}}
     # Among so few documents, the result cache would answer the costly requests.
     settings: dict[str, Any] = {"query__remembered_bytes_max": "0"} if requests else {}
     for count in options.nodes:

@@ -86,7 +86,7 @@ def _machine(processes: int, keys: Sequence[str]) -> Iterator[_Machine]:
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         command = [sys.executable, "-m", "themis_server", "start", f"--processes={processes}", f"--port={port}"]
-        command += ["--set=defaults=0.7", "--set=cluster.auto_split=false"]
+        command += ["--set=cluster.auto_split=false"]
         command += [f"--data={folder / 'data'}", f"--set=peer.port={port + 1000}", f"--set=shards.count={_SHARDS}"]
         server = stack.enter_context(subprocess.Popen(command, stderr=stack.enter_context((folder / "log").open("wb"))))
         stack.callback(server.terminate)

@@ -130,7 +130,7 @@ def main(arguments: Sequence[str]) -> int:
     release, effort = previous.prepare(), secured_cluster.FULL if options.long else secured_cluster.QUICK
     effort = replace(effort, rounds=options.rounds or effort.rounds)
     settings = {name.replace(".", "__"): value for name, _, value in (one.partition("=") for one in options.set)}
-    builds = {"now": settings, release.version: {"program": str(release.program), "defaults": ""}}
+    builds = {"now": settings, release.version: {"program": str(release.program)}}
     with tempfile.TemporaryDirectory(prefix="replicated-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
         both = {name: Contender(stack, Path(folder, name), **build) for name, build in builds.items()}
         for pid in [pid for one in both.values() for pid in one.pids] if options.cores else ():

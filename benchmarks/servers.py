@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import node_keys, ports, tree
+from tools import node_defaults, node_keys, ports, tree
 from tools.cluster.process import connect
 
 HOST = "127.0.0.1"
@@ -93,7 +93,7 @@ def running(
             stderr=subprocess.STDOUT,
             start_new_session=True,
             cwd=cwd,
-            env={**inherited, "THEMIS_DEFAULTS": "0.7"},  # earlier releases ignore it, whereas they would refuse a flag
+            env={**inherited, **node_defaults.environment(command[0])},
         )
     try:
         while not ready(port):

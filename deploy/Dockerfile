@@ -32,8 +32,6 @@ RUN groupadd --system --gid 999 themis && useradd --system --uid 999 --gid 999 -
 COPY --from=build /opt/themis /opt/themis
 # Docker allows ten seconds for a stop. If you raise the drain timeout, raise --stop-timeout too.
 ENV PATH=/opt/themis/bin:/usr/local/bin:/usr/bin:/bin CONFIGURATION_DIRECTORY=/etc/themis THEMIS_LIMITS_DRAIN_TIMEOUT_S=5
-# A new node gets the recommended defaults, and an existing one keeps its own. In a cluster, set THEMIS_DEFAULTS on all nodes.
-ENV THEMIS_INITIAL_DEFAULTS=0.7
 # Kubernetes can verify runAsNonRoot only for a numeric user.
 USER 999:999
 VOLUME /var/lib/themis

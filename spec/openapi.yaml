@@ -9843,7 +9843,7 @@ components:
           description: True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing.
         recommendations:
           type: array
-          description: What the cluster would gain by the setting `defaults`, or by finalizing an upgrade; missing if nothing.
+          description: What an operator should do although nothing is wrong, such as finalizing an upgrade; missing if nothing.
           items: {type: string, description: One sentence.}
         failure_domains:
           type: array

@@ -48,7 +48,7 @@ const encrypted = test.extend({
   cluster: async ({}, use) => {
     await needEncryption();
     const cluster = await Cluster.planned();
-    await cluster.do("up", "--encrypted", "--port", String(cluster.port));
+    await cluster.do("up", "--encrypted", "--shards", "8", "--port", String(cluster.port));
     await use(cluster);
     await cluster.remove();
   },

@@ -26,7 +26,7 @@ _SETTINGS: Final[dict[str, Any]] = {
     "raft__fsync": "false",
     "idempotency__generated_records_max": str(POOL_RECORDS),
     # Nothing may depend on how slow the tracing or the host is.
-    "defaults": "",  # in a container, the recommended ones poll its memory
+    "memory__kill_workers_at": "0",  # in a container, the guard polls its memory
     "query__inline_max_s": "60",
     "limits__header_timeout_s": "300",
     "limits__idle_timeout_s": "3600",

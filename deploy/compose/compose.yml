@@ -35,7 +35,7 @@ x-settings: &settings
 
 services:
   # Creates the cluster secret, the CA, and certificates for the nodes and an administrator, unless they exist.
-  # Only a new cluster gets the recommended defaults, so that an upgrade changes no behavior.
+  # It also deletes the line `defaults`, which the compose.yml of release 0.7 wrote into the volume.
   certs:
     <<: *tool
     user: root
@@ -45,11 +45,11 @@ services:
       - |
         test -f /certs/cluster-secret || themis-server keys new /certs/cluster-secret
         if ! test -f /certs/ca.pem; then
-          echo 'defaults = "0.7"' > /certs/themis.toml
           themis-admin certs ca --dir /certs --cluster compose
           for node in node-1 node-2 node-3; do themis-admin certs node $$node --dir /certs --host $$node --host localhost; done
           themis-admin certs client admin --dir /certs
         fi
+        if test -f /certs/themis.toml; then sed -i '/^defaults *=/d' /certs/themis.toml; fi
         chown -R themis /certs
 
   node-1:

@@ -78,7 +78,6 @@ def _play(events: Iterable[Event], context: FaultContext, report: AvailabilityRe
 def _cluster(program: str, report: AvailabilityReport, log_prefix: Path) -> Iterator[FaultContext]:
     with tempfile.TemporaryDirectory(prefix="soak-", dir=tree.CACHE) as scratch, Undo() as undo:
         plan = forming.Plan(
-            defaults="0.7",
             directory=Path(scratch),
             base_port=ports.block(),
             shards=0,

@@ -86,7 +86,6 @@ def _run(scratch: Path, rate_per_s: float, out: Path, report: SoakReport) -> Non
     create_key_file(key)
     settings = _SETTINGS | {"backup.destination": str(backups), "backup.key_file": str(key)}
     plan = forming.Plan(
-        defaults="0.7",
         directory=scratch / "cluster",
         nodes=5,
         shards=5,  # so little data would stay in one, and leave two nodes and the commit protocol idle

@@ -24,8 +24,8 @@ from robustness.workloads.expiring import ExpiryWorkload, PointWorkload
 from themis.errors import ThemisError
 from tools import tree
 
-SETTINGS: Final = {"query.runtime_max_s": "120", "cluster.node_lease_s": "4"}
-"""The machine may be busy, and a killed controller is to be replaced soon."""
+SETTINGS: Final = {"query.runtime_max_s": "120", "cluster.node_lease_s": "4", "cluster.auto_split": "false"}
+"""The machine may be busy, a killed controller is to be replaced soon, and only the faults may start moves."""
 PAUSE_S: Final = 0.6
 """Between the transactions of a client; it leaves the model-based tester its share of a small machine."""
 _TIMEOUT_S: Final = 60.0

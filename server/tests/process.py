@@ -17,9 +17,11 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from robustness import processes
-from tools import node_keys, node_memory
+from tools import node_defaults, node_keys, node_memory
 
 SERVER = Path(sys.executable).parent / "themis-server"
+_SHARDS = {"shards.count": 8}
+"""Several, so that tests cover requests that span shards."""
 _POLL_S = 0.01
 _T = TypeVar("_T")
 
@@ -63,7 +65,7 @@ class Node:
         Args:
             data: its data directory.
             log: the file that takes what it writes, of all its starts.
-            settings: `--set` overrides, e.g. {"raft.tick_ms": 20}.
+            settings: `--set` overrides, e.g. {"raft.tick_ms": 20}; None leaves a setting to the server.
             environment: added to this process's own.
             wrapper: what runs the server, e.g. ["strace", "-f"].
             config: a TOML file; the settings win over it.
@@ -71,7 +73,7 @@ class Node:
         """
         self.data = data
         self.log = log
-        self.settings = {**(node_keys.default_settings() if program == SERVER else {}), **(settings or {})}
+        self.settings = {**_SHARDS, **(node_keys.default_settings() if program == SERVER else {}), **(settings or {})}
         self.environment = dict(environment or {})
         self.wrapper = list(wrapper)
         self.config = config
@@ -93,10 +95,11 @@ class Node:
         if self.config is not None:
             command += ["--config", str(self.config)]
         for name, value in settings.items():
-            command += ["--set", f"{name}={_text(value)}"]
+            command += [] if value is None else ["--set", f"{name}={_text(value)}"]
         self._from = self.log.stat().st_size if self.log.exists() else 0
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("THEMIS_")}
-        self._process = self._launch(command, {**inherited, **node_memory.environment(), **self.environment})
+        shared = node_memory.environment() | node_defaults.environment(self.program)
+        self._process = self._launch(command, inherited | shared | self.environment)
         self.starts += 1
 
     def _launch(self, command: list[str], environment: dict[str, str]) -> subprocess.Popen[bytes]:

@@ -59,7 +59,9 @@ def parser() -> argparse.ArgumentParser:
         default=8080,
         help="client port of the first node (default: 8080)",
     )
-    up.add_argument("--shards", metavar="N", type=int, default=8, help="shards of a new cluster (default: 8)")
+    up.add_argument(
+        "--shards", metavar="N", type=int, default=0, help="shards that a new cluster starts with (default: 1)"
+    )
     up.add_argument("--metadata", choices=("embedded", "etcd"), default="embedded", help="metadata store")
     up.add_argument(
         "--etcd-members", metavar="N", type=int, default=1, help="number of etcd members to start (default: 1)"

@@ -21,7 +21,6 @@ from tools import node_keys, node_memory
 from tools.cluster import etcd, process
 from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, NodeState, Program, load
 
-_DEFAULTS = "THEMIS_DEFAULTS"
 _SETTLED_TIMEOUT_S = 120.0
 PEER_OFFSET = 1000
 _TOKEN_TTL_S = 3600
@@ -39,7 +38,7 @@ class Plan:
     base_port: int = 8080
     """Client port of the first node; the next ones follow, peer ports are 1000 above."""
     shards: int = 8
-    """0 leaves their number to the nodes."""
+    """How many it starts with: several, so that tests cover requests that span shards. 0 leaves it to the nodes."""
     replicas: int = 3
     hosts: Literal["one", "each"] = "one"
     """With `each`, node N listens on 127.77.0.N and all use the same ports, which allows network faults."""
@@ -50,8 +49,6 @@ class Plan:
     """The number of etcd members, if etcd is used."""
     settings: Mapping[str, str] = field(default_factory=dict)
     """Further settings, for all nodes."""
-    defaults: str = ""
-    """The setting `defaults`; empty for the released ones."""
     program: str = ""
     """The `themis-server` to run; empty for this tree's."""
     encrypted: bool = field(default_factory=node_keys.is_default)
@@ -268,16 +265,11 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
                 data=str(home),
                 log=str(plan.directory / f"{name}.log"),
                 settings=settings,
-                environment=node_memory.environment(plan.nodes + plan.read_replicas) | _defaults(plan.defaults),
+                environment=node_memory.environment(plan.nodes + plan.read_replicas),
                 program=plan.program,
             )
         )
     return nodes
-
-
-def _defaults(value: str) -> dict[str, str]:
-    """Earlier releases ignore the variable, whereas they would refuse a flag."""
-    return {_DEFAULTS: value} if value else {}
 
 
 def _issue(directory: Path, nodes: list[NodeState]) -> None:
@@ -321,8 +313,7 @@ def newcomer(cluster: ClusterState, name: str, token: str, settings: Mapping[str
             "cluster.join_token_file": str(file),
             **settings,
         },
-        environment=node_memory.environment(len(cluster.nodes) + 1)
-        | _defaults(cluster.nodes[0].environment.get(_DEFAULTS, "")),
+        environment=node_memory.environment(len(cluster.nodes) + 1),
     )
     if "encryption.key_file" in first.settings.keys() - settings.keys():
         give_key(cluster, node)

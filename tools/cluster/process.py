@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from tools import credentials, tree
+from tools import credentials, node_defaults, tree
 from tools.cluster import log
 from tools.cluster.state import ClusterError, NodeState, Program
 
@@ -34,7 +34,7 @@ def spawn(node: NodeState) -> None:
     """Start a node and record its process in `node`, without waiting for readiness."""
     settings = [part for name, value in node.settings.items() for part in ("--set", f"{name}={value}")]
     command = [*node.wrapper, node.program or str(tree.VENV / "bin" / "themis-server"), "start", *settings]
-    launch(node, command, node.environment)
+    launch(node, command, node_defaults.environment(node.program) | node.environment)
 
 
 def launch(program: Program, command: Sequence[str], environment: Mapping[str, str]) -> None:

@@ -85,7 +85,7 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
 
 def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
-    plan = forming.Plan(directory=data, nodes=nodes, shards=0, base_port=port, replicas=min(nodes, 3), defaults="0.7")
+    plan = forming.Plan(directory=data, nodes=nodes, shards=0, base_port=port, replicas=min(nodes, 3))
     try:
         cluster = forming.up(plan, lambda line: print(line, flush=True))
         print(

@@ -16,7 +16,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from tools import credentials, node_keys, tree
+from tools import credentials, node_defaults, node_keys, tree
 
 HOST = "127.0.0.1"
 _READY_TIMEOUT_S = 60.0
@@ -66,7 +66,7 @@ def running(
         # A separate session, so that Ctrl-C reaches only the demo, which stops the node cleanly.
         process = subprocess.Popen(
             command,
-            env={**os.environ, "THEMIS_INITIAL_DEFAULTS": "0.7"},
+            env={**os.environ, **node_defaults.environment(command[0])},
             stdout=output,
             stderr=subprocess.STDOUT,
             stdin=subprocess.DEVNULL,

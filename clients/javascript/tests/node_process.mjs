@@ -32,6 +32,7 @@ export async function startNode({ corsOrigins = [], isDedicated = false } = {}) 
     return { endpoint: process.env.THEMIS_ENDPOINT, stop: async () => {} };
   }
   process.env.THEMIS_SERVER = serverProgram;
-  const node = await LocalNode.start(corsOrigins.length === 0 ? {} : { "http.cors_origins": corsOrigins.join(",") });
+  const cors = corsOrigins.length === 0 ? {} : { "http.cors_origins": corsOrigins.join(",") };
+  const node = await LocalNode.start({ "shards.count": 8, ...cors });
   return { endpoint: node.url, stop: () => node.stop() };
 }

@@ -142,7 +142,7 @@ def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     command = [sys.executable, "-m", "themis_server.cli", "start", "--data", str(data / "d"), "--port", str(port)]
     program = Path(sys.executable).with_name("themis-server")
     command[:3] = [str(program)] if program.exists() else command[:3]
-    command += node_keys.default_flags()
+    command += ["--set", "shards.count=8", *node_keys.default_flags()]
     with (data / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as node:
         url = f"http://127.0.0.1:{port}"
         try:

@@ -13,10 +13,6 @@ nodes: 3
 # Server processes in each pod.
 processes: 1
 
-# The server setting `defaults`. If it is empty, a new cluster gets "0.7" and an existing one keeps its own.
-# Tools that only render the chart, such as Argo CD, cannot tell which it is: set it there.
-defaults: ""
-
 # Whether `helm install` founds the cluster. An upgrade does only if that has not succeeded yet, or with "always".
 init: true
 # Runs the pods without the server, for offline commands such as `themis-server recover`.

@@ -1,4 +1,4 @@
-"""With the recommended defaults, a cluster splits its shards while clients write."""
+"""A cluster splits its shards while clients write."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def require_all_written(cluster: Cluster, written: Written, others: int = 0) -> 
 
 def test_a_growing_shard_is_split_and_its_job_says_why(tmp_path: Path) -> None:
     settings = {"cluster.split_bytes": "1MiB", "cluster.split_after_s": "6", "cluster.split_cpu": "64"}
-    with Cluster.formed(tmp_path, shards=1, defaults="0.7", settings=settings) as cluster:
+    with Cluster.formed(tmp_path, shards=1, settings=settings) as cluster:
         with load(cluster, cluster.nodes, writers=2) as written:
             assert status(cluster)["state"] == "idle"
             cluster.put_all(cluster.nodes[0], {urn(number): {"text": "x" * 2000} for number in range(600)})
@@ -49,7 +49,7 @@ def test_a_growing_shard_is_split_and_its_job_says_why(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_sustained_load_gives_each_node_a_shard(tmp_path: Path) -> None:
     settings = {"cluster.split_cpu": "0.01", "cluster.split_after_s": "6"}
-    with Cluster.formed(tmp_path, shards=1, defaults="0.7", settings=settings) as cluster:
+    with Cluster.formed(tmp_path, shards=1, settings=settings) as cluster:
         with load(cluster, cluster.nodes, writers=3) as written:
             until(lambda: status(cluster).get("state") == "done", "a split", 120)
             first = status(cluster)
@@ -62,28 +62,12 @@ def test_sustained_load_gives_each_node_a_shard(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_founder_with_the_defaults_splits_under_a_controller_without_them(tmp_path: Path) -> None:
-    settings = {"cluster.split_bytes": "1MiB", "cluster.split_after_s": "6"}
-    with Cluster.formed(tmp_path, shards=1, settings=settings) as cluster:
-        controller = cluster.ask(cluster.nodes[0], "GET", "/api/admin/status").json()["coordinator"]
-        other = next(node for node in cluster.nodes if node.id != controller)
-        cluster.stop(other)
-        other.settings["defaults"] = "0.7"
-        cluster.start(other)
-        cluster.whole()
-
-        cluster.put_all(other, {urn(number): {"text": "x" * 2000} for number in range(600)})
-
-        until(lambda: status(cluster).get("state") == "done", "a split", 120)
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize("restarted", ["none", "controller"])
 def test_a_bulk_load_through_any_of_five_nodes_finds_its_shards_ready(tmp_path: Path, restarted: str) -> None:
     rows = 3000
     lines = "\n".join([json.dumps({"id": f"k{n}", "text": f"{n:02000}"}) for n in range(rows)]).encode()
     settings = {"cluster.split_bytes": "1MiB", "cluster.split_after_s": "3600"}
-    with Cluster.formed(tmp_path, nodes=5, shards=2, defaults="0.7", settings=settings) as cluster:
+    with Cluster.formed(tmp_path, nodes=5, shards=2, settings=settings) as cluster:
         controller = cluster.node(cluster.ask(cluster.nodes[0], "GET", "/api/admin/status").json()["coordinator"])
         if restarted == "controller":
             cluster.kill(controller)
@@ -121,7 +105,7 @@ def test_every_model_goes_on_while_the_cluster_grows_to_five_nodes(tmp_path: Pat
         return status(cluster).get("state") == "done" and len(key_counts(cluster)) == count
 
     has_ended, settings = Event(), {"cluster.split_bytes": "2MiB", "cluster.split_after_s": "6"}
-    with Cluster.formed(tmp_path / "cluster", shards=1, defaults="0.7", settings=settings) as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=1, settings=settings) as cluster:
         endpoint, backups = cluster.nodes[0].endpoint, tmp_path / "backups"
         clients = [connect(f"{endpoint}/{name}") for name in ("hashed", "acme", "bolt")]
         for db in clients:

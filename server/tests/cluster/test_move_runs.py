@@ -91,7 +91,9 @@ def test_one_node_splits_a_shard_with_sorted_runs(tmp_path: Path) -> None:
 def test_five_nodes_split_a_shard_although_its_leader_dies_and_merge_it_again(tmp_path: Path) -> None:
     indexes = {"email": {"unique": True}, "team": {"scope": "global"}, "seen": {"type": "ttl", "expire_after_s": 60}}
     with (
-        Cluster.formed(tmp_path, nodes=5, shards=1, settings={"log.level": "debug"}) as cluster,
+        Cluster.formed(
+            tmp_path, nodes=5, shards=1, settings={"log.level": "debug", "cluster.auto_split": "false"}
+        ) as cluster,
         changing_users(cluster, indexes),
     ):
         run(cluster, "split-shard shard_001 --mode=fast --max-transfer-rate=1100kB/s")

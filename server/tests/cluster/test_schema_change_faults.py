@@ -288,7 +288,7 @@ def test_files_and_copies_go_step_by_step_until_an_upgrade_is_finalized(tmp_path
 
     (files := tmp_path / "migrations").mkdir()
     program = str(previous.prepare().program)
-    with Cluster.formed(tmp_path / "cluster", shards=2, program=program, defaults="0.7") as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=2, program=program) as cluster:
         new, *old = cluster.nodes
         upgrade(new)
         for node in (new, old[0]):

@@ -239,7 +239,7 @@ def test_a_promotion_lists_every_partial_transaction(tmp_path: Path) -> None:
 
 @pytest.mark.full
 def test_switches_lose_nothing_new_shards_reach_the_standby_and_a_lost_site_returns_as_one(tmp_path: Path) -> None:
-    with Cluster.formed(tmp_path / "cluster", shards=4, settings=_EAST, defaults="0.7") as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=4, settings=_EAST) as cluster:
         east = list(cluster.nodes)
         play("themis-admin set-primary east", east[0])
         west = add_site(cluster.state, "west", ["node-4", "node-5", "node-6"], east[0])

@@ -198,9 +198,7 @@ def test_a_node_alone_is_upgraded_by_one_start_and_goes_back_with_what_it_kept(t
 @pytest.mark.usefixtures("plaintext_nodes")
 @pytest.mark.parametrize("nodes", [1, 3])
 def test_with_the_defaults_all_nodes_go_back_until_it_is_finalized(tmp_path: Path, before: str, nodes: int) -> None:
-    with Cluster.formed(
-        tmp_path / "cluster", nodes=nodes, replicas=nodes, shards=2, program=before, defaults="0.7"
-    ) as cluster:
+    with Cluster.formed(tmp_path / "cluster", nodes=nodes, replicas=nodes, shards=2, program=before) as cluster:
         first, written = cluster.nodes[0], 0
         for program in ("", before, ""):
             for node in cluster.nodes:

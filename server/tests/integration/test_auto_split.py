@@ -1,4 +1,4 @@
-"""With the recommended defaults, a node starts with one shard and splits it before bulk loads."""
+"""A node starts with one shard and splits it before bulk loads."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.usefixtures("backup_key")
 
 ROWS = 3000
 LINES = "\n".join([json.dumps({"id": f"k{n}", "text": f"{n:02000}"}) for n in range(ROWS)]).encode()
-SETTINGS = {"defaults": "0.7", "cluster.split_bytes": "256KiB", "cluster.split_after_s": 3600}
+SETTINGS = {"shards.count": None, "cluster.split_bytes": "256KiB", "cluster.split_after_s": 3600}
 
 
 def counts(client: SpecClient) -> list[int]:
@@ -54,10 +54,9 @@ def test_a_bulk_load_finds_its_shards_ready(kind: str, fleet: Fleet, tmp_path: P
     assert min(counts(client)) > ROWS / 5
 
 
-def test_a_node_keeps_its_shards_when_it_selects_the_defaults(fleet: Fleet) -> None:
+def test_a_node_keeps_its_shards_without_the_setting(fleet: Fleet) -> None:
     node = fleet.start(settings={"shards.count": 8})
     node.stop()
     del node.settings["shards.count"]
-    node.settings["defaults"] = "0.7"
 
     assert len(counts(SpecClient(node.start().port))) == 8

@@ -126,7 +126,7 @@ def test_the_service_starts_without_any_settings_and_tells_systemd_how_it_is(tmp
             assert [systemd.recv(100) for _ in range(2)] == [b"READY=1", b"WATCHDOG=1"]
         assert systemd.recv(100) == b"STOPPING=1"
 
-    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
+    assert read_identity(place.at(HOME) / "data").shards == 1
 
 
 def test_the_addresses_for_a_certificate_are_found_without_a_netlink_socket(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -170,7 +170,7 @@ def test_the_image_starts_without_any_settings_and_is_well(tmp_path: Path) -> No
 
     assert ended.returncode == 1
     assert "no response from 127.0.0.1" in ended.stderr
-    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
+    assert read_identity(place.at(HOME) / "data").shards == 1
     assert float(assigned(made["ENV"])["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) * 1.5 < 10  # what an engine waits
 
 
@@ -217,7 +217,7 @@ def test_a_node_of_the_composed_cluster_starts_with_the_certificates_that_are_ma
         well = place.run([*json.loads(made["HEALTHCHECK"].partition("CMD ")[2]), "--ready"])
 
     assert well.returncode == 0, well.stderr
-    assert read_identity(place.at(HOME) / "data").defaults == "0.7"
+    assert read_identity(place.at(HOME) / "data").shards == 1
     assert int(node["stop_grace_period"].removesuffix("s")) >= (
         float(variables["THEMIS_LIMITS_DRAIN_TIMEOUT_S"]) + AROUND_DRAINING_S
     )

@@ -41,11 +41,11 @@ def kills_by_the_kernel(group: Path) -> int:
     return int(dict(line.split() for line in events.read_text().splitlines())["oom_kill"])
 
 
-@pytest.mark.parametrize(("defaults", "kills"), [("0.7", (1, 0)), ("0.6", (0, 1))])
-def test_only_the_query_fails(group: Path, fleet: Fleet, defaults: str, kills: tuple[int, int]) -> None:
+@pytest.mark.parametrize(("guard", "kills"), [({}, (1, 0)), ({"memory.kill_workers_at": 0}, (0, 1))])
+def test_only_the_query_fails(group: Path, fleet: Fleet, guard: dict[str, int], kills: tuple[int, int]) -> None:
     limits = dict.fromkeys(("query.memory_bytes_max", "query.memory_total_bytes_max"), 8 * LIMIT_BYTES)
     wrapper = ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', str(group)]
-    node = fleet.start(settings={"defaults": defaults, **limits}, wrapper=wrapper)
+    node = fleet.start(settings=guard | limits, wrapper=wrapper)
 
     with httpx.Client(base_url=f"http://127.0.0.1:{node.port}", timeout=120) as client:
         failed = client.post("/query/aql", json={"query": GROWING})

@@ -29,7 +29,7 @@ _FILE = "collections:\n  orders:\n    model: relational\n    primary_key: [id]\n
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     with Fleet(tmp_path_factory.mktemp("primary-keys")) as fleet:
-        yield fleet.start(environment={"THEMIS_DEFAULTS": "0.7"})
+        yield fleet.start()
         fleet.check_logs()
 
 

@@ -4340,7 +4340,7 @@ export interface ClusterStatus {
   readonly checking_constraints?: boolean;
 
   /**
-   * What the cluster would gain by the setting `defaults`, or by finalizing an
+   * What an operator should do although nothing is wrong, such as finalizing an
    * upgrade; missing if nothing.
    */
   readonly recommendations?: readonly string[];

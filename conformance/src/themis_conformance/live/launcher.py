@@ -20,6 +20,8 @@ __all__ = ["ServerNotStarted", "installed_server", "started"]
 
 # The server picks its port and logs it. Another process could take a port picked here before the server binds it.
 _OPTIONS: Final = ("--port", "0", "--set", "log.format=json", "--set", "log.level=info")
+# Several, so that the cases cover routing and batches that span shards.
+_SHARDS: Final = ("--set", "shards.count=8")
 _READY_EVENT: Final = b'"event":"node.ready"'
 _START_S: Final = 60.0
 _PAUSE_S: Final = 0.05
@@ -44,7 +46,7 @@ async def started(program: str) -> AsyncIterator[str]:
         log = Path(folder, "log")
         with log.open("wb") as output:
             process = subprocess.Popen(
-                [program, "start", "--data", str(Path(folder, "data")), *_OPTIONS],
+                [program, "start", "--data", str(Path(folder, "data")), *_OPTIONS, *_SHARDS],
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,

@@ -49,31 +49,6 @@ resources:
   limits: {memory: 256Mi}
 {{- end }}
 
-{{/*
-The setting `defaults`: the given one, or that of the running release, or the recommended one if it has no volumes yet.
-Without an API server, `lookup` returns not even an empty list, and nothing tells whether the release is new.
-*/}}
-{{- define "themis.defaults" -}}
-{{- $value := .Values.defaults | default "" }}
-{{- if not $value }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- range .spec.template.spec.containers }}
-{{- range .env }}
-{{- if eq .name "THEMIS_DEFAULTS" }}{{ $value = .value }}{{ end }}
-{{- end }}
-{{- end }}
-{{- else }}
-{{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" }}
-{{- $value = "0.7" }}
-{{- range .items }}
-{{- if regexMatch (printf "^data-%s-[0-9]+$" $.Release.Name) .metadata.name }}{{ $value = "" }}{{ end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- $value }}
-{{- end }}
-
 {{/* The settings that the chart decides. Kubernetes expands $(POD). */}}
 {{- define "themis.fixedSettings" -}}
 {{- $domain := include "themis.domain" . -}}
@@ -113,10 +88,7 @@ backup.destination: {{ .Values.backup.s3 | default "/var/backups/themis" | quote
 {{/* All settings as variables, so that `kubectl exec` sees them, and a change restarts the pods. */}}
 {{- define "themis.settings" -}}
 {{- $fixed := include "themis.fixedSettings" . | fromYaml }}
-{{- $settings := dict "http.host" "0.0.0.0" "peer.host" "0.0.0.0" "node.rack" "zone-$(ZONE)" "limits.drain_timeout_s" 20 "limits.waiting_requests_max" 128 }}
-{{- with include "themis.defaults" . }}
-{{- $_ := set $settings "defaults" . }}
-{{- end }}
+{{- $settings := dict "http.host" "0.0.0.0" "peer.host" "0.0.0.0" "node.rack" "zone-$(ZONE)" "limits.drain_timeout_s" 20 }}
 {{- range $section, $values := .Values.settings }}
 {{- range $key, $value := $values }}
 {{- $name := printf "%s.%s" $section $key }}

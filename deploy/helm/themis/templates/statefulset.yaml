@@ -53,7 +53,7 @@ spec:
               {{- if not (.Values.settings.node).rack }}
               if test -z "$ZONE"; then
                 echo "This pod has no label topology.kubernetes.io/zone, so its replicas are not spread over zones: see docs/operate/kubernetes.md" >&2
-                {{- if and (eq (toString .Values.defaults) "0.7") (eq .Values.spread.zones "DoNotSchedule") }}
+                {{- if eq .Values.spread.zones "DoNotSchedule" }}
                 exit 1
                 {{- end }}
               fi

@@ -1,11 +1,10 @@
-"""Finalizing an upgrade, and what a cluster gains by that or by the recommended defaults."""
+"""Finalizing an upgrade, and the advice to do so."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
 from themis_server import __version__
-from themis_server.config.defaults import RECOMMENDATIONS, RECOMMENDED
 from themis_server.errors import not_ready
 from themis_server.metadata import releases, transitions
 from themis_server.metadata.topology import NodeReport, Topology
@@ -23,14 +22,9 @@ def finalize(topology: Topology) -> Topology:
 
 def recommendations(topology: Topology, reports: Iterable[NodeReport]) -> Iterator[str]:
     """Yield what an operator should do, although nothing is wrong."""
-    known = list(reports)
-    if (finalized := transitions.raise_release(topology)) is not topology and any(one.holds_upgrade for one in known):
+    finalized = transitions.raise_release(topology)
+    if finalized is not topology and any(report.holds_upgrade for report in reports):
         yield (
             f"all nodes run {finalized.release}, and can still return to {topology.release}; to use its new features, "
             "run `themis-admin upgrade finalize`"
         )
-    for name, recommendation in RECOMMENDATIONS.items():
-        if recommendation.benefit and (nodes := [report.node_id for report in known if name in report.lacking]):
-            who = "the cluster" if len(nodes) == len(known) else ", ".join(sorted(nodes))
-            verb = "lack" if 1 < len(nodes) < len(known) else "lacks"
-            yield f'{who} {verb} {recommendation.benefit} ({name}); set defaults = "{RECOMMENDED}"'

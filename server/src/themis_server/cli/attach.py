@@ -24,7 +24,6 @@ from typing import BinaryIO, Final
 
 from themis_server.cli import announcement, systemd
 from themis_server.cli.output import print_text
-from themis_server.config.defaults import INITIAL_VARIABLE, RECOMMENDED
 from themis_server.errors import StartRefusedError
 from themis_server.security.private_files import sync_directory
 
@@ -108,7 +107,7 @@ def _start(data: Path, log: Path) -> subprocess.Popen[bytes]:
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,
-            env={**environment, INITIAL_VARIABLE: RECOMMENDED, _NODE_LOCK_FD: str(lock.fileno())},
+            env={**environment, _NODE_LOCK_FD: str(lock.fileno())},
             pass_fds=[lock.fileno()],
             start_new_session=True,
         )

@@ -33,8 +33,6 @@ def run(arguments: argparse.Namespace, loaded: LoadedConfig) -> int:
     handler = log.configure(format=config.log.format, level=config.log.level)
     with _private_folder() as folder:
         shared = overrides_of(arguments) | _local_credentials(config, folder)
-        if "defaults" in loaded.origins:
-            shared["defaults"] = config.defaults  # the others join, so they would not take the initial value
         if not config.peer.enabled and "shards.replicas" not in loaded.origins:
             shared["shards.replicas"] = "1"  # no other machine can join
         commands = {}

@@ -21,7 +21,6 @@ from themis_server.cli import (
     start,
     version,
 )
-from themis_server.config.defaults import DEFAULTS
 
 __all__ = ["main"]
 
@@ -297,6 +296,6 @@ def _add_source_flags(command: argparse.ArgumentParser) -> None:
 
 def _override(text: str) -> tuple[str, str]:
     name, equals, value = text.partition("=")
-    if not equals or ("." not in name and name.strip() != DEFAULTS.name):
+    if not equals:
         raise argparse.ArgumentTypeError(f"{text!r} is not SECTION.KEY=VALUE")
     return name.strip(), value

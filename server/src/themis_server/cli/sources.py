@@ -8,7 +8,6 @@ from functools import partial
 
 from themis_server.cli import systemd
 from themis_server.config import Config, ConfigError, LoadedConfig, load_with_origins
-from themis_server.config.defaults import DEFAULTS, inherited
 from themis_server.config.processes import process_settings, stored_processes
 from themis_server.portability import machine_memory_bytes
 
@@ -61,7 +60,4 @@ def _load(arguments: argparse.Namespace, process: int | None) -> LoadedConfig:
     machine_bytes = machine_memory_bytes()
     load = partial(load_with_origins, file, os.environ, machine_bytes=machine_bytes)
     loaded = load(overrides)
-    if DEFAULTS.name not in loaded.origins and (defaults := inherited(loaded.config, os.environ)):
-        load = partial(load, inherited_defaults=defaults)
-        loaded = load(overrides)
     return loaded if process is None else load(overrides | process_settings(loaded.config, process, machine_bytes))

@@ -171,10 +171,10 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             description=(
                 "Split shards as data, load and the cluster grow, even out their sizes, and spread their leaders by "
-                "load. Set it on all nodes."
+                "load. Give all nodes the same value."
             )
         ),
-    ] = False
+    ] = True
     split_bytes: Annotated[
         int,
         Meta(
@@ -216,7 +216,7 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
                 "`themis-admin upgrade finalize`, and until then every node can return to the previous release."
             )
         ),
-    ] = True
+    ] = False
     hedge_reads: Annotated[
         bool,
         Meta(description="Send a bounded or eventual read to a second replica when the first is unusually slow."),

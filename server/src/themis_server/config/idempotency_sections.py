@@ -16,10 +16,10 @@ class Idempotency(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True)
     records_max: Annotated[
         int,
         Meta(ge=1, le=100_000_000, description="Keys chosen by callers, per namespace and shard; more are refused."),
-    ] = 10_000_000
+    ] = 80_000_000
     generated_records_max: Annotated[
         int, Meta(ge=1, le=100_000_000, description="Keys made by SDKs, per namespace and shard; the oldest go first.")
-    ] = 100_000
+    ] = 800_000
 
     @property
     def retention_ms(self) -> int:

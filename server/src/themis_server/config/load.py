@@ -15,7 +15,6 @@ import msgspec
 from msgspec import Struct
 
 from themis_server.config.checks import check
-from themis_server.config.defaults import DEFAULTS, INITIAL_VARIABLE, RECOMMENDATIONS, RECOMMENDED
 from themis_server.config.errors import ConfigError
 from themis_server.config.kubernetes import service_of
 from themis_server.config.memory import BUDGET, REFERENCE_MACHINE_BYTES, check_memory, divide
@@ -26,9 +25,14 @@ from themis_server.config.values import InvalidValueError, from_text, validate
 
 __all__ = ["LoadedConfig", "load", "load_with_origins"]
 
-_KNOWN: Final = {DEFAULTS.name: DEFAULTS, **SETTINGS}
-_VARIABLES: Final = {setting.variable: setting for setting in _KNOWN.values()}
+_VARIABLES: Final = {setting.variable: setting for setting in SETTINGS.values()}
 _SECTION_NAMES: Final = tuple(section.name for section in SECTIONS)
+_REMEDIES: Final = {
+    "defaults": "delete it",
+    "initial_defaults": "delete it",
+}
+"""For the settings of release 0.7, where the nearest name would mislead."""
+_VARIABLE_REMEDIES: Final = {f"THEMIS_{name}".replace(".", "_").upper(): text for name, text in _REMEDIES.items()}
 
 
 class LoadedConfig(Struct, frozen=True):
@@ -82,23 +86,19 @@ def load_with_origins(
     overrides: Mapping[str, str],
     *,
     machine_bytes: int = REFERENCE_MACHINE_BYTES,
-    inherited_defaults: tuple[str, str] | None = None,
 ) -> LoadedConfig:
     """Like `load`, but also return the origin of each value.
 
-    The default memory budget follows `machine_bytes`. `inherited_defaults` is a value of `defaults` with its origin,
-    which any source overrides.
+    The default memory budget follows `machine_bytes`.
     """
     collector = _Collector()
-    if inherited_defaults is not None:
-        collector.add(DEFAULTS, *inherited_defaults, text=True)
     if file is not None:
         _read_file(file, collector)
     _read_environment(env, collector)
     _read_overrides(overrides, collector)
     if collector.problems:
         raise ConfigError(collector.problems)
-    _select_defaults(collector)
+    _count_shards(collector)
     _divide_memory(collector, machine_bytes)
     config = _assemble(collector.values)
     if problems := check(config):
@@ -106,14 +106,11 @@ def load_with_origins(
     return LoadedConfig(config, collector.origins, tuple(collector.notes))
 
 
-def _select_defaults(collector: _Collector) -> None:
-    if collector.values.get(DEFAULTS.name) != RECOMMENDED:
-        return
-    values = {name: recommendation.value for name, recommendation in RECOMMENDATIONS.items()}
-    values["shards.count"] = collector.values.get("node.processes", values["shards.count"])
-    for name, value in values.items():
-        if name not in collector.values:
-            collector.values[name], collector.origins[name] = value, f'defaults = "{RECOMMENDED}"'
+def _count_shards(collector: _Collector) -> None:
+    """Give each process a shard, unless a source has set their number."""
+    if collector.values.get("node.processes", 1) != 1 and "shards.count" not in collector.values:
+        collector.values["shards.count"] = collector.values["node.processes"]
+        collector.origins["shards.count"] = "node.processes"
 
 
 def _divide_memory(collector: _Collector, machine_bytes: int) -> None:
@@ -128,18 +125,16 @@ def _divide_memory(collector: _Collector, machine_bytes: int) -> None:
 
 def _assemble(values: Mapping[str, Value]) -> Config:
     sections: dict[str, dict[str, Value]] = {name: {} for name in _SECTION_NAMES}
-    for name in values.keys() - {DEFAULTS.name}:
+    for name, value in values.items():
         section, _, key = name.partition(".")
-        sections[section][key] = values[name]
-    return msgspec.convert({DEFAULTS.name: values.get(DEFAULTS.name, DEFAULTS.default), **sections}, Config)
+        sections[section][key] = value
+    return msgspec.convert(sections, Config)
 
 
 def _read_file(file: Path, collector: _Collector) -> None:
     tables, lines = read_toml(file)
     for section, table in tables.items():
-        if section == DEFAULTS.name:
-            collector.add(DEFAULTS, str(table) if isinstance(table, float) else table, lines.locate(section))
-        elif section not in _SECTION_NAMES:
+        if section not in _SECTION_NAMES:
             known = isinstance(table, dict)
             hint = _nearest_section(section) if known else _nearest_setting(section)
             collector.reject(
@@ -155,9 +150,7 @@ def _read_table(section: str, table: dict[str, Any], lines: LineFinder, collecto
     for key, raw in table.items():
         name = f"{section}.{key}"
         setting = SETTINGS.get(name)
-        if key == DEFAULTS.name:
-            collector.reject(name, lines.locate(section, key), "defaults must come before the first section")
-        elif setting is None:
+        if setting is None:
             hint = _nearest_setting(key, section)
             collector.reject(name, lines.locate(section, key), f"there is no such setting{hint}")
         else:
@@ -166,7 +159,7 @@ def _read_table(section: str, table: dict[str, Any], lines: LineFinder, collecto
 
 def _read_environment(env: Mapping[str, str], collector: _Collector) -> None:
     for variable, text in env.items():
-        if not variable.startswith("THEMIS_") or variable == INITIAL_VARIABLE:
+        if not variable.startswith("THEMIS_"):
             continue
         setting, service = _VARIABLES.get(variable), service_of(variable, text)
         if setting is not None and service is not None:
@@ -182,6 +175,9 @@ def _read_environment(env: Mapping[str, str], collector: _Collector) -> None:
 
 def _check_unknown_variable(variable: str, collector: _Collector) -> None:
     """Reject a variable that is clearly a misspelled setting; other programs use THEMIS_ variables too."""
+    if variable in _VARIABLE_REMEDIES:
+        collector.reject(variable, "environment", f"there is no such setting; {_VARIABLE_REMEDIES[variable]}")
+        return
     near = difflib.get_close_matches(variable, _VARIABLES, n=1, cutoff=0.88)
     if near or any(variable.startswith(f"THEMIS_{name.upper()}_") for name in _SECTION_NAMES):
         near = near or difflib.get_close_matches(variable, _VARIABLES, n=1, cutoff=0.5)
@@ -196,7 +192,7 @@ def _check_unknown_variable(variable: str, collector: _Collector) -> None:
 
 def _read_overrides(overrides: Mapping[str, str], collector: _Collector) -> None:
     for name, text in overrides.items():
-        setting = _KNOWN.get(name)
+        setting = SETTINGS.get(name)
         if setting is None:
             section, _, key = name.rpartition(".")
             collector.reject(name, "command line", f"there is no such setting{_nearest_setting(key, section)}")
@@ -211,6 +207,8 @@ def _nearest_section(name: str) -> str:
 
 def _nearest_setting(key: str, section: str = "") -> str:
     """Suggest the nearest name: the same key elsewhere, a similar key here, then a similar name anywhere."""
+    if remedy := _REMEDIES.get(f"{section}.{key}") or _REMEDIES.get(key):
+        return f"; {remedy}"
     for candidate in _candidates(key, section):
         return f"; did you mean {candidate}?"
     return ""
@@ -222,4 +220,4 @@ def _candidates(key: str, section: str) -> Iterator[str]:
     yield from (f"{section}.{near}" for near in difflib.get_close_matches(key, here, n=1, cutoff=0.5))
     keys = {setting.key: name for name, setting in SETTINGS.items()}
     yield from (keys[near] for near in difflib.get_close_matches(key, keys, n=1, cutoff=0.6))
-    yield from difflib.get_close_matches(f"{section}.{key}", _KNOWN, n=1, cutoff=0.6)
+    yield from difflib.get_close_matches(f"{section}.{key}", SETTINGS, n=1, cutoff=0.6)

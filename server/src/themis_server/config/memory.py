@@ -38,7 +38,7 @@ class Memory(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             description="Share of the memory limit of the container or service at which the largest worker process is "
             "killed, so that the node survives. The page cache does not count. 0 leaves that to the kernel.",
         ),
-    ] = 0.0
+    ] = 0.9
 
     def budget_on(self, machine_bytes: int) -> int:
         """Return the budget on a machine of the given size."""

@@ -11,7 +11,6 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from themis_server.config.addresses import format_host_port, parse_host_port
-from themis_server.config.defaults import RECOMMENDED
 from themis_server.config.errors import ConfigError
 from themis_server.config.memory import BUDGET, BUDGET_BYTES_MIN
 from themis_server.config.sections import NAME_PATTERN, Config
@@ -33,8 +32,7 @@ def process_settings(config: Config, number: int, machine_bytes: int) -> dict[st
         )
         raise ConfigError([problem])
     settings = {"node.processes": "1", BUDGET: str(budget_bytes // node.processes)}
-    if config.defaults == RECOMMENDED:
-        settings["shards.count"] = str(config.shards.count)  # it follows node.processes
+    settings["shards.count"] = str(config.shards.count)  # its default follows node.processes
     if not offset:
         return settings
     settings["node.id"] = process_name(node.id, number)

@@ -8,16 +8,14 @@ from typing import Final
 
 from msgspec import Struct
 
-from themis_server.config.defaults import DEFAULTS, INITIAL_VARIABLE, RECOMMENDATIONS, RECOMMENDED, RELEASED
 from themis_server.config.memory import SHARES
 from themis_server.config.sections import Config
-from themis_server.config.settings import SECTIONS, SETTINGS, Section, Setting, Value
+from themis_server.config.settings import SECTIONS, Section, Setting, Value
 
 __all__ = ["render_reference", "render_section", "render_toml"]
 
 _WIDTH: Final = 100
 _ESSENTIAL: Final = {
-    "defaults": f'Set it to `"{RECOMMENDED}"`, which includes overload protection (`limits.waiting_requests_max`).',
     "node.id": "Give each node its own name.",
     "node.cluster": "Use the cluster name that is in the certificates.",
     "node.data_dir": "Put it on a persistent disk.",
@@ -32,6 +30,8 @@ _ESSENTIAL: Final = {
     "encryption.key_file": "Set it to encrypt the data at rest. Backups then need `backup.key_file`.",
 }
 """The settings that an operator of a production cluster has to decide, each with advice."""
+_DERIVED: Final = {name: str(share) for name, share in SHARES.items()} | {"shards.count": "one for each process"}
+"""The defaults that follow other settings."""
 
 
 def render_toml(config: Config, origins: Mapping[str, str] | None = None) -> str:
@@ -40,8 +40,7 @@ def render_toml(config: Config, origins: Mapping[str, str] | None = None) -> str
     A setting marked secret is not shown. `origins` (setting name -> where it came from) is noted behind the values.
     """
     known = origins or {}
-    parts = [render_section(section, getattr(config, section.name), known) for section in SECTIONS]
-    return "\n".join([*_setting_lines(DEFAULTS, config.defaults, known.get(DEFAULTS.name)), "", *parts])
+    return "\n".join([render_section(section, getattr(config, section.name), known) for section in SECTIONS])
 
 
 def render_section(section: Section, values: Struct, origins: Mapping[str, str]) -> str:
@@ -57,7 +56,7 @@ def _setting_lines(setting: Setting, value: Value, origin: str | None) -> list[s
     if setting.secret:
         return [*lines, f"# {setting.key} = (hidden)"]
     line = f"{setting.key} = {_toml(value)}" + (f"  # from {origin}" if origin else "")
-    if setting.name in (*SHARES, *RECOMMENDATIONS, DEFAULTS.name):
+    if setting.name in _DERIVED:
         # A file that starts from the defaults must not pin a value that follows another.
         is_set = origin or value != setting.default
         return [*lines, f"# Default: {_default(setting)}", line if is_set else f"# {line}"]
@@ -65,12 +64,7 @@ def _setting_lines(setting: Setting, value: Value, origin: str | None) -> list[s
 
 
 def _default(setting: Setting, quote: str = "") -> str:
-    if setting.name in SHARES:
-        return str(SHARES[setting.name])
-    text = f"{quote}{_toml(setting.default)}{quote}"
-    if (recommendation := RECOMMENDATIONS.get(setting.name)) is not None:
-        text += f', or {quote}{_toml(recommendation.value)}{quote} with {quote}defaults = "{RECOMMENDED}"{quote}'
-    return text
+    return _DERIVED.get(setting.name) or f"{quote}{_toml(setting.default)}{quote}"
 
 
 def _description(setting: Setting) -> str:
@@ -110,22 +104,6 @@ def render_reference() -> str:
         "| setting | advice |",
         "|---|---|",
         *(f"| [`{name}`](#{name.replace('.', '')}) | {advice} |" for name, advice in _ESSENTIAL.items()),
-        "",
-        "## defaults",
-        "",
-        f"{DEFAULTS.description} In a file, it comes before the first section.",
-        "",
-        *_facts(DEFAULTS),
-        "",
-        f'| setting | `"{RELEASED}"` | `"{RECOMMENDED}"` | gives |',
-        "|---|---|---|---|",
-        *(
-            f"| [`{name}`](#{name.replace('.', '')}) | `{_toml(SETTINGS[name].default)}` | `{_toml(value)}` | {gain} |"
-            for name, (value, gain) in RECOMMENDATIONS.items()
-        ),
-        "",
-        f"`{INITIAL_VARIABLE}` gives the value only to a node that creates its directory and joins no cluster. The",
-        "systemd unit, the image and `connect` set it, so they do not change a node that they upgrade.",
     ]
     for section in SECTIONS:
         lines += ["", f"## [{section.name}]", "", section.description]

@@ -330,7 +330,7 @@ class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_
     waiting_requests_max: Annotated[
         int,
         Meta(ge=64, le=1_000_000, description="Requests that may wait on an overloaded node before it refuses more."),
-    ] = 1_000_000
+    ] = 128
     proposals_max: Annotated[
         int,
         Meta(
@@ -378,8 +378,8 @@ class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     count: Annotated[
         int,
-        Meta(ge=1, le=2048, description="Shards (Raft groups) of a new cluster. The recommended 1 is per process."),
-    ] = 8
+        Meta(ge=1, le=2048, description="Shards (Raft groups) that a new cluster starts with."),
+    ] = 1
     virtual_nodes: Annotated[
         int, Meta(ge=1, le=4096, description="Tokens of each shard on the hash ring of a new cluster.")
     ] = 150
@@ -440,7 +440,7 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     ] = 64 * _MIB
     log_retain_shards: Annotated[
         int, Meta(ge=1, le=64, description="A node with fewer shards divides the retention of so many among them.")
-    ] = 1
+    ] = 8
     snapshot_chunk_bytes: Annotated[
         int, Meta(ge=16 * _KIB, le=16 * _MIB, description="Chunk size for snapshot transfers.")
     ] = _MIB
@@ -556,7 +556,7 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     primary_key_index: Annotated[
         bool,
         Meta(description="The default of `primary_key_index` for the schemas that are set in a finalized cluster."),
-    ] = False
+    ] = True
 
 
 class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -573,9 +573,8 @@ class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
 
 class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """The whole configuration of one node; every attribute but `defaults` is a section of the TOML file."""
+    """The whole configuration of one node; every attribute is a section of the TOML file."""
 
-    defaults: str = "0.6"
     node: Node = field(default_factory=Node)
     http: Http = field(default_factory=Http)
     limits: Limits = field(default_factory=Limits)

@@ -44,7 +44,7 @@ class Setting(Struct, frozen=True, kw_only=True):
     @property
     def name(self) -> str:
         """`section.key`, the name in messages and of `--set`."""
-        return f"{self.section}.{self.key}".removeprefix(".")
+        return f"{self.section}.{self.key}"
 
     @property
     def variable(self) -> str:
@@ -83,8 +83,6 @@ def _describe_sections(config_type: type[Struct]) -> tuple[Section, ...]:
         raise TypeError(f"{config_type} is not a Struct")
     sections = []
     for section in info.fields:
-        if section.name == "defaults":  # the only setting outside a section; see `defaults`
-            continue
         if not isinstance(section.type, inspect.StructType):
             raise TypeError(f"{section.name} is not a section")
         settings = tuple(_describe_setting(section.name, item) for item in section.type.fields)

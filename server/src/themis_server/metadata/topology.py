@@ -237,7 +237,6 @@ class NodeReport(msgspec.Struct, frozen=True):
             voters and learners.
         repaired_ms: When it last repaired damaged data, in Unix milliseconds; 0 if not since it started.
         holds_upgrade: Whether its `cluster.auto_finalize` is off.
-        lacking: The settings that would change if it selected the recommended defaults.
     """
 
     node_id: str
@@ -254,7 +253,6 @@ class NodeReport(msgspec.Struct, frozen=True):
     in_force: dict[int, tuple[tuple[int, ...], tuple[int, ...]]] = {}
     repaired_ms: int = 0
     holds_upgrade: bool = False
-    lacking: tuple[str, ...] = ()
 
 
 def initial(

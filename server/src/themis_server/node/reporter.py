@@ -8,7 +8,6 @@ from themis_server import __version__
 from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.config.defaults import lacking
 from themis_server.metadata.topology import NodeReport, TopologyView
 from themis_server.node.external_store import EtcdService
 from themis_server.node.group_stats import GroupStatsCollector
@@ -67,6 +66,5 @@ class NodeReporter:
             full=self.health.full,
             repaired_ms=self.repair.service.repaired_ms,
             holds_upgrade=not self.config.cluster.auto_finalize,
-            lacking=lacking(self.config),
             in_force={view.group: members for view in led if (members := view.interim_members) is not None},
         )

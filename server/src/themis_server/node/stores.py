@@ -12,7 +12,6 @@ from msgspec.structs import replace
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.config.defaults import RECOMMENDED
 from themis_server.node.encryption import unlock, update_recovery_key
 from themis_server.node.local_values import DiskMetadataCache, restore_spare_copy
 from themis_server.node.lost_state import can_rebuild_state
@@ -158,18 +157,16 @@ def _open(
         config.shards.count,
         config.shards.virtual_nodes,
         has_own_raft_id=bool(config.cluster.seeds),
-        defaults=config.defaults,
+        defaults="0.7",
     )
     identity = directory.identify(configured)
-    for name, setting in (("shards", "count"), ("virtual_nodes", "virtual_nodes")):
-        is_expected = name == "shards" and config.defaults == RECOMMENDED  # it was created before that was selected
-        if getattr(identity, name) != getattr(configured, name) and not is_expected:
-            _log.warning(
-                "config.ignored",
-                setting=f"shards.{setting}",
-                configured=getattr(configured, name),
-                fixed_at_first_start=getattr(identity, name),
-            )
+    if identity.virtual_nodes != configured.virtual_nodes:
+        _log.warning(
+            "config.ignored",
+            setting="shards.virtual_nodes",
+            configured=configured.virtual_nodes,
+            fixed_at_first_start=identity.virtual_nodes,
+        )
     storage = replace(config.storage, max_open_files=max_open_files)
     state_damage = ""
     if not directory.is_new:

@@ -48,7 +48,7 @@ class Identity(msgspec.Struct, frozen=True, omit_defaults=True):
     has_own_raft_id: bool = False
     """Whether the Raft id depends on `instance`; so it does if the directory was created with `cluster.seeds`."""
     defaults: str = "0.6"
-    """The setting `defaults` at its creation, which applies while none is configured."""
+    """Only for a rollback: release 0.7 selects its default settings by it."""
 
     @property
     def raft_id(self) -> int:

@@ -31,7 +31,7 @@ class Chart(Deployment):
 
     def _template(self, kind: str, **values: object) -> Any:
         settings = dict(self.settings)
-        values |= {"defaults": settings.pop("defaults", ""), "processes": settings.pop("node.processes", 1)}
+        values |= {"processes": settings.pop("node.processes", 1)}
         sections: dict[str, dict[str, Any]] = {}
         for name, value in settings.items():
             section, key = name.split(".")

@@ -39,7 +39,6 @@ EVERY_OPTION = {
     "serviceAccountName": "themis",
     "podAnnotations": {"a": "b"},
     "podLabels": {"team": "shop"},
-    "defaults": "0.7",
     "service": {"type": "NodePort", "annotations": {"a": "b"}},
     "extraVolumes": [{"name": "roots", "configMap": {"name": "roots"}}],
     "extraVolumeMounts": [{"name": "roots", "mountPath": "/etc/roots"}],
@@ -143,35 +142,12 @@ def test_the_api_server_accepts_an_install_and_an_upgrade(api: httpx.Client, tmp
     assert (config.memory.budget_bytes, config.catalog.auto_create_namespaces) == (1 << 32, False)
 
 
-def test_only_a_new_cluster_gets_the_recommended_defaults(api: httpx.Client, tmp_path: Path) -> None:
-    def defaults_after(verb: str, name: str, *flags: str) -> list[str]:
-        done = helm(tmp_path, {}, verb, name, CHART, *flags)
-        assert done.returncode == 0, done.stderr
-        pod = api.get(f"/apis/apps/v1/namespaces/shop/statefulsets/{name}").json()["spec"]["template"]["spec"]
-        return [one["value"] for one in pod["containers"][0]["env"] if one["name"] == "THEMIS_DEFAULTS"]
-
-    api.post("/api/v1/namespaces", json={"metadata": {"name": "shop"}}).raise_for_status()
-    assert defaults_after("install", "first") == ["0.7"]
-    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-    for name in ("data-first-0", "data-old-0", "data-db-other-0"):
-        created = api.post(
-            "/api/v1/namespaces/shop/persistentvolumeclaims", json={"metadata": {"name": name}, "spec": claim}
-        )
-        assert created.is_success, created.text
-
-    assert defaults_after("upgrade", "first") == ["0.7"]
-    assert defaults_after("install", "db") == ["0.7"]
-    assert defaults_after("upgrade", "db", "--set-string", "defaults=0.6") == ["0.6"]
-    assert defaults_after("install", "old") == []  # on the volumes of an earlier release
-    assert defaults_after("upgrade", "old") == []
-    assert defaults_after("upgrade", "old", "--set", "defaults=0.7") == ["0.7"]
-
-
 @pytest.mark.parametrize(
     ("values", "problem"),
     [
         ({"image": {}}, "image.repository"),
         ({"replicas": 5}, "replicas"),
+        ({"defaults": "0.7"}, "defaults"),
         ({"settings": {"http": {"port": 80}}}, "the chart sets it"),
         ({"backup": {"s3": "s3://bucket", "claim": "claim"}}, "choose one"),
         ({"backup": {"claim": "claim"}, "secrets": {"encryption": "key"}}, "a key for its backups"),
@@ -197,16 +173,15 @@ def test_the_service_monitor_scrapes_each_process_once(tmp_path: Path) -> None:
 
 
 def test_the_values_of_the_previous_chart_select_nothing_new(tmp_path: Path) -> None:
-    added = ("defaults", "maintenance", "service", "serviceMonitor", "preStopSeconds", "podLabels", "extraVolumes")
+    added = ("maintenance", "service", "serviceMonitor", "preStopSeconds", "podLabels", "extraVolumes")
 
     objects = render(tmp_path, dict.fromkeys(added))  # as with --reuse-values
 
-    assert "THEMIS_DEFAULTS" not in json.dumps(objects)
     assert objects["StatefulSet"]["spec"]["template"]["spec"]["containers"][0]["command"] == ["themis-server", "start"]
 
 
 def test_a_pod_without_a_zone_does_not_start_if_zones_are_required(tmp_path: Path) -> None:
-    pod = render(tmp_path, {"defaults": 0.7, "spread": {"zones": "DoNotSchedule"}})["StatefulSet"]["spec"]["template"]
+    pod = render(tmp_path, {"spread": {"zones": "DoNotSchedule"}})["StatefulSet"]["spec"]["template"]
 
     done = subprocess.run(pod["spec"]["initContainers"][0]["command"], capture_output=True, text=True, check=False)
 

@@ -40,7 +40,6 @@ PLAYED_OTHERWISE = {
     "migration": "test_migration.py, since it is for one shell",
 }
 SMALL = {"shards.count": 2, "memory.budget_bytes": "1GiB", "backup.interval_s": 3600}
-RECOMMENDED = {"defaults": "0.7"}
 ORDERS = "FOR n IN 1..200 INSERT {_key: CONCAT('o', n), n} INTO orders"
 TOTAL = "RETURN SUM(FOR d IN orders RETURN d.n)"
 
@@ -102,7 +101,7 @@ def installer(
 @pytest.fixture
 def cluster(installer: Installer, request: pytest.FixtureRequest) -> Iterator[Deployment]:
     """Three encrypted nodes, which must end the test whole, with their data, and without an unexpected error."""
-    made = installer.shared or installer.install(RECOMMENDED, is_encrypted=True)
+    made = installer.shared or installer.install({}, is_encrypted=True)
     installer.shared, failures = None, request.session.testsfailed
     seen = {node: len(made.events(node)) for node in made.nodes}
     made.expected_errors.clear()
@@ -342,7 +341,7 @@ def test_resharding_and_tenants(cluster: Deployment) -> None:
 
 @pytest.mark.full
 def test_more_processes(installer: Installer) -> None:
-    cluster = installer.install(RECOMMENDED)
+    cluster = installer.install({})
     with cluster.writing():
         cluster.settings["node.processes"] = 2
         cluster.roll_out()
@@ -358,15 +357,15 @@ def test_upgrade_rollback_and_finalize(installer: Installer) -> None:
     cluster = installer.install({}, release=PREVIOUS)
     with cluster.writing():
         for release in (CURRENT, PREVIOUS, CURRENT):
-            cluster.release, cluster.settings = release, SMALL | (RECOMMENDED if release == CURRENT else {})
+            cluster.release = release
             cluster.roll_out()
             assert releases(cluster) == {release}
         cluster.follow("upgrade.md", "themis-admin upgrade finalize")
         cluster.follow("audit.md", "themis-admin audit verify")
 
-        cluster.release, cluster.settings = PREVIOUS, dict(SMALL)
+        cluster.release = PREVIOUS
         assert not cluster.restart("db-2", 60)
-        cluster.release, cluster.settings = CURRENT, SMALL | RECOMMENDED
+        cluster.release = CURRENT
         assert cluster.restart("db-2")
     assert_intact(cluster)
 
@@ -400,7 +399,7 @@ def test_a_standby_site(installer: Installer) -> None:
     def wait_for_standby(site: str) -> None:
         wait_for(lambda: f"{site}, complete" in cluster.run("themis-admin status").stdout, "the standby", WAIT_S, 2)
 
-    cluster = installer.install(RECOMMENDED | {"node.datacenter": "east"}, size=1, is_encrypted=True)
+    cluster = installer.install({"node.datacenter": "east"}, size=1, is_encrypted=True)
     cluster.follow("standby.md", "themis-admin set-primary east")
     cluster.settings["node.datacenter"] = "west"
     cluster.add_node()
@@ -431,7 +430,7 @@ def test_a_lost_etcd(installer: Installer, network: Network, tmp_path: Path) -> 
             return server
 
         first = start_etcd("first")
-        cluster = installer.install(RECOMMENDED | {"metadata.store": "etcd", "metadata.etcd_endpoints": [address]})
+        cluster = installer.install({"metadata.store": "etcd", "metadata.etcd_endpoints": [address]})
         with cluster.writing():
             first.kill()
             first.wait()

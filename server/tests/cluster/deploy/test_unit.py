@@ -49,7 +49,7 @@ def succeed(machine: Machine, script: str) -> str:
 
 
 @pytest.mark.slow
-def test_a_new_node_secures_itself_and_has_the_recommended_defaults(machine: Machine) -> None:
+def test_a_new_node_secures_itself(machine: Machine) -> None:
     succeed(machine, "echo THEMIS_HTTP_HOST=0.0.0.0 > /etc/themis/themis.env; systemctl enable --now themis-server")
 
     printed = [line.strip() for line in machine.log.read_text().splitlines()]
@@ -61,7 +61,7 @@ def test_a_new_node_secures_itself_and_has_the_recommended_defaults(machine: Mac
         "themis-admin status; systemctl stop themis-server; cat /var/lib/themis/data/node.json",
     )
 
-    assert json.loads(status[status.index("{") :])["defaults"] == "0.7"
+    assert json.loads(status[status.index("{") :])["shards"] == 1
     assert machine.show("Result") == "success"
     assert succeed(machine, "systemd-analyze verify --man=no /etc/systemd/system/themis-server.service 2>&1") == ""
 

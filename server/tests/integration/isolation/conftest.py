@@ -16,6 +16,7 @@ async def inline_endpoint(tmp_path_factory):
             defaults,
             node=replace(defaults.node, data_dir=str(tmp_path_factory.mktemp("node"))),
             http=replace(defaults.http, port=0),
+            shards=replace(defaults.shards, count=8),
             query=replace(defaults.query, inline_max_s=60),
         )
     )

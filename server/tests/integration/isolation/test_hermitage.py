@@ -57,6 +57,7 @@ async def endpoint(tmp_path_factory):
             defaults,
             node=replace(defaults.node, data_dir=str(tmp_path_factory.mktemp("node"))),
             http=replace(defaults.http, port=0),
+            shards=replace(defaults.shards, count=8),
             query=replace(defaults.query, inline_max_s=0),  # an inline query cannot be paused
         )
     )

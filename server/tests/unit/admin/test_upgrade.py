@@ -9,14 +9,13 @@ from server.tests.unit.metadata.world import node
 from themis_server import __version__
 from themis_server.admin.upgrade import finalize, recommendations
 from themis_server.config import Config, load
-from themis_server.config.defaults import lacking
 from themis_server.errors import ThemisServerError
 from themis_server.metadata import releases
 from themis_server.metadata.topology import NodeReport, Topology, initial
 from themis_server.node.upgrade_gate import RELEASE_MIN, may_finalize
 
 HOLDS = NodeReport("n001", "a", holds_upgrade=True)
-LACKS = NodeReport("n002", "b", lacking=lacking(Config()))
+FINALIZES = NodeReport("n002", "b")
 
 
 def upgrading(*versions: str) -> Topology:
@@ -35,20 +34,19 @@ def test_finalizing_needs_all_nodes_and_can_be_repeated() -> None:
 
 
 def test_one_node_holds_the_upgrade_unless_it_skips_a_release() -> None:
-    topology, holding = upgrading(__version__), load(None, {}, {"defaults": "0.7"})
+    topology, automatic = upgrading(__version__), load(None, {}, {"cluster.auto_finalize": "true"})
 
-    assert may_finalize(Config(), topology, [LACKS])
-    assert not may_finalize(Config(), topology, [LACKS, HOLDS])
-    assert not may_finalize(holding, topology)
-    assert may_finalize(holding, replace(topology, release="0.4"), [HOLDS])
+    assert may_finalize(automatic, topology, [FINALIZES])
+    assert not may_finalize(automatic, topology, [FINALIZES, HOLDS])
+    assert not may_finalize(Config(), topology)
+    assert may_finalize(Config(), replace(topology, release="0.4"), [HOLDS])
 
 
-def test_status_names_a_pending_upgrade_and_the_nodes_without_the_defaults() -> None:
+def test_status_names_a_pending_upgrade() -> None:
     topology = upgrading(__version__, __version__)
 
-    pending, overload, *_ = recommendations(topology, [HOLDS, LACKS])
+    (pending,) = recommendations(topology, [HOLDS, FINALIZES])
 
     assert "themis-admin upgrade finalize" in pending
-    assert overload == 'n002 lacks overload protection (limits.waiting_requests_max); set defaults = "0.7"'
-    assert next(recommendations(topology, [LACKS])).startswith("the cluster lacks overload protection")
+    assert list(recommendations(topology, [FINALIZES])) == []
     assert list(recommendations(finalize(topology), [HOLDS])) == []

@@ -117,9 +117,7 @@ def test_a_bug_is_not_reported_as_a_startup_error(monkeypatch: pytest.MonkeyPatc
         main(["start"])
 
 
-@pytest.mark.parametrize(
-    "argv", [[], ["strat"], ["start", "--set", "a"], ["start", "--set", "a=b"], ["start", "--por", "1"], ["config"]]
-)
+@pytest.mark.parametrize("argv", [[], ["strat"], ["start", "--set", "a"], ["start", "--por", "1"], ["config"]])
 def test_wrong_usage_exits_with_2(argv: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit) as exited:
         main(argv)
@@ -176,10 +174,10 @@ def test_config_print_shows_the_effective_configuration(
     assert "count = 3  # from command line" in printed
 
 
-def test_set_takes_the_setting_that_has_no_section(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["config", "print", "--set", "defaults=0.7"]) == 0
+def test_set_says_to_delete_the_setting_defaults(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["config", "print", "--set", "defaults=0.7"]) == 1
 
-    assert tomllib.loads(capsys.readouterr().out)["defaults"] == "0.7"
+    assert "defaults (command line): there is no such setting; delete it" in capsys.readouterr().err
 
 
 def test_config_print_of_defaults_ignores_every_source(

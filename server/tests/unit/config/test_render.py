@@ -10,7 +10,6 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from themis_server.config import Config, load, load_with_origins, render, render_reference, render_toml
-from themis_server.config.defaults import RECOMMENDATIONS
 from themis_server.config.memory import SHARES
 from themis_server.config.settings import SECTIONS, SETTINGS, Section, Setting
 
@@ -54,7 +53,7 @@ def test_the_printed_defaults_are_a_file_to_start_from(tmp_path: Path) -> None:
     loaded = load_with_origins(file, {}, {})
 
     assert loaded.config == Config()
-    assert set(loaded.origins) == set(SETTINGS) - set(SHARES) - set(RECOMMENDATIONS) - {"oidc.client_secret"}
+    assert set(loaded.origins) == set(SETTINGS) - set(SHARES) - {"shards.count", "oidc.client_secret"}
 
 
 def test_values_that_are_no_defaults_say_so_and_where_they_came_from(tmp_path: Path) -> None:

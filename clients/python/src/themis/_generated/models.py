@@ -6,7 +6,7 @@ Unknown members of an answer are ignored, and its values are not checked: a newe
 from __future__ import annotations
 
 import datetime
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 import msgspec
 
@@ -609,7 +609,7 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     retryable: bool
     """Whether the item may be retried unchanged."""
 
-    version: int | None | msgspec.UnsetType = msgspec.UNSET
+    version: int | msgspec.UnsetType | None = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
 
     pointer: str | None = None
@@ -3842,7 +3842,7 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """True while constraints are rebuilt and checked after a recovery from quorum loss; otherwise missing."""
 
     recommendations: list[str] | None = None
-    """What the cluster would gain by the setting `defaults`, or by finalizing an upgrade; missing if nothing."""
+    """What an operator should do although nothing is wrong, such as finalizing an upgrade; missing if nothing."""
 
     failure_domains: list[FailureDomain] | None = None
     """What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7."""
@@ -4694,7 +4694,7 @@ class PasswordChange(
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"PasswordChange(password=..., current_password=...)"
+        return "PasswordChange(password=..., current_password=...)"
 
 
 class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -5342,10 +5342,10 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     limit: int | None = None
     """The limit that was exceeded; `detail` names it."""
 
-    version: int | None | msgspec.UnsetType = msgspec.UNSET
+    version: int | msgspec.UnsetType | None = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
 
-    owner: str | None | msgspec.UnsetType = msgspec.UNSET
+    owner: str | msgspec.UnsetType | None = msgspec.UNSET
     """With wrong_shard, the endpoint to use; null if unknown."""
 
     epoch: int | None = None

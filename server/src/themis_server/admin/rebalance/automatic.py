@@ -70,12 +70,11 @@ class AutomaticRebalancer:
     async def run_once(self) -> None:
         """Start a rebalance if one is due."""
         topology, last, ages = self._health.topology, self._records.latest, self._ages()
-        is_elected = self._controller() == self._me
-        if not (is_elected or self._must_stand_in()) or (last is not None and last.is_active):
+        if self._controller() != self._me or (last is not None and last.is_active):
             self._timers.note_overload(None, self._clock.monotonic_s())
             return
         try:
-            if is_elected and self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
+            if self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
                 if self._are_shards_ready() and await self._records.read() == last:
                     await self._operations.add_shard_per_node()
             elif self._clock.monotonic_s() >= self._observed_s + self._settings.split_after_s / SAMPLES:
@@ -131,11 +130,6 @@ class AutomaticRebalancer:
             _log.warning("rebalance.postponed", needed=decision.job.reason, why=decision.obstacle)
             return None
         return decision
-
-    def _must_stand_in(self) -> bool:
-        """Often only the founder has the recommended defaults. Its single shard must split under any controller."""
-        report = self._health.report(self._controller() or "")
-        return report is not None and "cluster.auto_split" in report.lacking
 
     def _may_split(self) -> bool:
         """A move would slow down a conversion, whose namespace is read-only meanwhile."""

@@ -32,7 +32,7 @@ final class LiveNode implements AutoCloseable {
     if (given != null) {
       return new LiveNode(given, null);
     }
-    LocalNode own = startOwn(Map.of());
+    LocalNode own = startOwn(Map.of("shards.count", 8));
     return new LiveNode(own.url(), own);
   }
 

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     if there are none; null if absent
  * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
  *     quorum loss; otherwise missing; null if absent
- * @param recommendations what the cluster would gain by the setting {@code defaults}, or by
- *     finalizing an upgrade; missing if nothing; null if absent
+ * @param recommendations what an operator should do although nothing is wrong, such as finalizing
+ *     an upgrade; missing if nothing; null if absent
  * @param failureDomains what the loss of each datacenter and each rack with data nodes would stop;
  *     missing before 0.7; null if absent
  * @param primary the only datacenter that holds voters; missing if all may; null if absent
@@ -84,8 +84,8 @@ public record ClusterStatus(
    *     if there are none; null if absent
    * @param checkingConstraints true while constraints are rebuilt and checked after a recovery from
    *     quorum loss; otherwise missing; null if absent
-   * @param recommendations what the cluster would gain by the setting {@code defaults}, or by
-   *     finalizing an upgrade; missing if nothing; null if absent
+   * @param recommendations what an operator should do although nothing is wrong, such as finalizing
+   *     an upgrade; missing if nothing; null if absent
    * @param failureDomains what the loss of each datacenter and each rack with data nodes would
    *     stop; missing before 0.7; null if absent
    * @param primary the only datacenter that holds voters; missing if all may; null if absent
