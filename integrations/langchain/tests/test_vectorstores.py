@@ -12,7 +12,7 @@ from langchain_core.vectorstores import VectorStore
 from langchain_tests.integration_tests.vectorstores import VectorStoreIntegrationTests
 from langchain_themisdb import ThemisVectorStore
 
-from themis import ThemisClient, ThemisError
+from themis import ThemisClient
 
 ANIMALS = {"cat": [1.0, 0.0, 0.0], "lynx": [0.9, 0.1, 0.0], "dog": [0.6, 0.8, 0.0], "stone": [-1.0, 0.0, 0.1]}
 
@@ -146,12 +146,13 @@ def test_a_filter_deletes_what_it_finds(
 
 
 @pytest.mark.parametrize("where", [{"tags": {"$ne": "keep"}}, {"by.name": {"$nin": ["ida"]}}])
-def test_a_negated_filter_deletes_an_array_match_only_on_request(store, where):
+def test_a_negated_filter_looks_at_the_elements_of_arrays(store, where):
     store.add_texts(["cat"], [{"tags": ["keep", "new"], "by": [{"name": "ida"}]}], ids=["kept"])
-    with pytest.raises(ThemisError, match="kept was not deleted"):
-        store.delete(filter=where)
-    assert len(store.get_by_ids(["kept", *ANIMALS])) == 5
-    store.delete(filter=where, array_matching="elements")
+    for search_type in ("similarity", "keyword", "hybrid"):
+        found = ids(store.search("cat", search_type, filter=where, k=9))
+        assert "cat" in found
+        assert "kept" not in found
+    store.delete(filter=where)
     assert ids(store.get_by_ids(["kept", *ANIMALS])) == ["kept"]
     store.delete(filter=where, array_matching="whole")
     assert store.get_by_ids(["kept"]) == []

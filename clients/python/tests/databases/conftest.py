@@ -50,7 +50,7 @@ def url(database_server: postgres.Server, namespace: str) -> str:
 
 @pytest.fixture
 def db(endpoint: str, namespace: str) -> Iterator[ThemisClient]:
-    with ThemisClient([endpoint], namespace=namespace, datetimes="milliseconds") as client:
+    with ThemisClient([endpoint], namespace=namespace) as client:
         yield client
 
 

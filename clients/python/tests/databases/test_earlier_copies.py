@@ -1,4 +1,4 @@
-"""Programs that were written for the copies of release 0.6 keep working."""
+"""A table keeps the encoding of the copy that it joins."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ import psycopg
 import pytest
 
 from clients.python.tests.databases.conftest import stored
-from themis import ThemisClient
 
 pytestmark = pytest.mark.medium
 
@@ -36,12 +35,9 @@ def test_a_table_that_joins_an_earlier_copy_gets_its_encoding(column, kept, sour
     assert db.query(f"FOR r IN rentals FOR o IN old FILTER r.{column} == o.{column} RETURN r.id") == [1]
 
 
-@pytest.mark.parametrize("datetimes", ["milliseconds", "sortable", "original"])
-@pytest.mark.filterwarnings("ignore::themis.DatetimeOrderWarning", "ignore:.took. is compared as a duration")
-def test_a_new_copy_serves_clients_with_any_format(datetimes, source, copy, endpoint, namespace):
+def test_a_new_copy_has_the_encoding_of_the_sdk(source, copy, db):
     assert "Note:" not in copy(source)
-    with ThemisClient([endpoint], namespace=namespace, datetimes=datetimes) as db:
-        rentals, values = db.collection("rentals"), {"at": MOMENT, "took": timedelta(days=2), "code": "en  "}
-        rentals.insert({"id": 2, **values})
-        assert stored(db, "rentals")["2"] == CURRENT | {"id": 2}
-        assert rentals.count(values) == rentals.count({"at": {"$gte": MOMENT}, "took": {"$gt": timedelta(0)}}) == 2
+    rentals, values = db.collection("rentals"), {"at": MOMENT, "took": timedelta(days=2), "code": "en  "}
+    rentals.insert({"id": 2, **values})
+    assert stored(db, "rentals")["2"] == CURRENT | {"id": 2}
+    assert rentals.count(values) == rentals.count({"at": {"$gte": MOMENT}, "took": {"$gt": timedelta(0)}}) == 2

@@ -80,22 +80,6 @@ def test_every_built_in_type_keeps_its_values(source: Source, url: str, copy: Co
     assert not omitted(said)
 
 
-@pytest.mark.parametrize(
-    ("datetimes", "whole", "fine"),
-    [("sortable", ".000000000Z", ".000001000Z"), ("milliseconds", ".000Z", ".000Z"), ("original", "Z", ".000001Z")],
-)
-def test_a_chosen_format_is_that_of_its_clients(
-    datetimes: str, whole: str, fine: str, source: Source, url: str, copy: Copy, db: ThemisClient
-) -> None:
-    source.execute("""CREATE TABLE t (id int PRIMARY KEY, whole timestamptz, fine timestamptz, took interval);
-        INSERT INTO t VALUES (1, '2024-03-01 10:00+00', '2024-03-01 10:00:00.000001+00', '2 days')""")
-    said = copy(url, "--datetimes", datetimes)
-    second = "2024-03-01T10:00:00"
-    assert stored(db, "t") == {"1": {"id": 1, "whole": second + whole, "fine": second + fine, "took": "P2D"}}
-    assert "t.took: intervals stay ISO 8601 text" in said
-    assert omitted(said) == ({"digits beyond milliseconds in the timestamps of t"} if fine == whole else set())
-
-
 def test_constraints_come_along_or_are_named(source: Source, url: str, copy: Copy, db: ThemisClient) -> None:
     source.execute(SHOP)
     announced = omitted(copy(url, "--dry-run"))

@@ -25,7 +25,7 @@ def save(name: str, text: str) -> str:
     return name
 
 
-@pytest.mark.parametrize("options", ["", "--table", "--key id", "--edge v/id v/zip --datetimes milliseconds"])
+@pytest.mark.parametrize("options", ["", "--table", "--key id", "--edge v/id v/zip"])
 def test_one_of_several_files_is_imported_again(options: str, copy: Copy, db: ThemisClient) -> None:
     files = save("a.csv", HEADER + FIRST), save("b.csv", HEADER + SECOND)
     copy(*files, "-c", "t", *options.split())

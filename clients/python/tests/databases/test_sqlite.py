@@ -174,7 +174,6 @@ def test_the_comparison_keeps_no_pages(db: ThemisClient) -> None:
 def test_mistakes_are_named(copy: Copy) -> None:
     file = save(CYCLE)
     assert "--header does not apply" in copy(file, "--header", "0", status=1)
-    assert "--assume-utc does not apply" in copy(file, "--assume-utc", "--datetimes", "original", status=1)
     assert "Available: a, b" in copy(file, "-c", "c", status=1)
     assert "club.db does not exist" in copy("club.db", status=1)
     Path(file).write_bytes(Path(file).read_bytes()[:5000])

@@ -59,10 +59,33 @@ def test_files_agree_on_types_and_keep_their_own_spelling(copy: Copy, db: Themis
 def test_times_equal_those_of_the_sdk(copy: Copy, db: ThemisClient) -> None:
     table = save("t.csv", "id,at\n1,2024-03-01 11:00:00+01\n2,2024-03-01 10:00:00.5+00\n")
     export = save("t.jsonl", '{"id": 3, "at": {"$date": "2024-03-01T10:00:00Z"}}\n')
-    assert copy(table, export, "-c", "t", "--dry-run").count("--datetimes milliseconds") == 2
-    assert "--datetimes" not in copy(table, export, "-c", "t", "--datetimes", "milliseconds")
+    plain = save("plain.json", '[{"id": 4, "at": "2024-03-01T05:00:00-05:00"}]')
+    assert copy(table, export, plain, "-c", "t", "--dry-run").count("→ 2024-03-01T10:00:00.000Z") == 3
+    copy(table, export, plain, "-c", "t")
     found = db.query("FOR r IN t SORT r.at, r.id RETURN [r.id, r.at == @t]", t=datetime(2024, 3, 1, 10, tzinfo=UTC))
-    assert found == [[1, True], [3, True], [2, False]]
+    assert found == [[1, True], [3, True], [4, True], [2, False]]
+
+
+def test_no_digit_of_a_time_or_a_decimal_is_lost(copy: Copy, db: ThemisClient) -> None:
+    long = "12345678901234567890.12"
+    copy(save("t.csv", f"at,price\n2024-03-01 10:00:00.000001Z,{long}\n"), "-c", "t", "--primary-key", "at")
+    at = "2024-03-01T10:00:00.000001000Z"
+    assert stored(db, "t") == {at: {"at": at, "price": Decimal(long)}}
+
+
+def test_exported_strings_and_those_declared_as_text_are_not_times(copy: Copy, db: ThemisClient) -> None:
+    at = "2024-03-01T11:00:00+01:00"
+    file = save("t.jsonl", f'{{"_key": "a", "at": "{at}"}}\n{{"_id": "b", "at": ["{at}"], "as_sent": "{at}"}}\n')
+    copy(file, "-c", "t", "--type", "as_sent=text")
+    assert stored(db, "t") == {"a": {"at": at}, "b": {"at": ["2024-03-01T10:00:00.000Z"], "as_sent": at}}
+
+
+def test_rows_with_times_in_an_older_encoding_are_not_stored_twice(copy: Copy, db: ThemisClient) -> None:
+    file = save("t.jsonl", '{"at": "2024-03-01T10:00:00Z"}')
+    copy(file, "-c", "t", "--type", "at=text")
+    assert "1 unchanged" in copy(file, "-c", "t")
+    copy(file, "-c", "t", "--on-duplicate", "replace")
+    assert list(stored(db, "t").values()) == [{"at": "2024-03-01T10:00:00.000Z"}]
 
 
 def test_several_columns_become_the_primary_key(copy: Copy, db: ThemisClient) -> None:

@@ -22,7 +22,6 @@ from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, CsvStyle
 from clients.python.tests.files.test_resaved import read, refuse
 from themis.files.arangodump import DumpReader, read_dump_collections
 from themis.files.errors import AmbiguousInputError, FileError
-from themis.files.formats import open_reader
 from themis.files.import_options import ImportOptions
 from themis.files.source import InputFile
 
@@ -190,11 +189,10 @@ def test_int96_keeps_its_nanoseconds_and_its_distant_years(tmp_path: Path) -> No
     ]
 
 
-def test_parquet_decimals_that_are_rounded_are_reported_and_can_be_kept(tmp_path: Path) -> None:
+def test_parquet_decimals_keep_their_digits(tmp_path: Path) -> None:
     long, path = "12345678901234567890.12", tmp_path / "t.parquet"
     parquet.write_table(pyarrow.table({"exact": [Decimal("0.10")], "long": [Decimal(long)]}), path)
-    (note,) = open_reader(InputFile(path), ImportOptions(), refuse).notes
-    assert note.startswith(f"long: {long} is rounded")
+    assert [repr(value) for value in read(path)[0].values()] == ["0.10", long]
     assert read(path, wishes=ImportOptions(types={"long": "text"})) == [{"exact": 0.1, "long": long}]
 
 

@@ -12,8 +12,10 @@ from themis.files.batch_writer import BatchOutcome, BatchWriter
 from themis.files.checkpoint import Checkpoint
 from themis.files.constraints import Constraints
 from themis.files.keys import KeyExtractor
-from themis.files.loading import ImportCounts, load
+from themis.files.loading import ImportCounts, build_batch, load
 from themis.files.reader import RejectedRow, RowChunk
+from themis.files.records import TypedTableReader
+from themis.files.timestamps import TimestampEncoder
 
 
 class FakeWriter:
@@ -44,9 +46,9 @@ def chunks() -> Iterator[RowChunk]:
 def run(memory: FakeWriter, identity: str) -> tuple[ImportCounts, list[RejectedRow]]:
     rejects: list[RejectedRow] = []
     checkpoint = Checkpoint(identity)
-    counts = load(
-        chunks(), KeyExtractor([], 100), None, cast(BatchWriter, memory), checkpoint, rejects.append, lambda _: None
-    )
+    keys, timestamps = KeyExtractor([], 100), TimestampEncoder(TypedTableReader("", lambda: iter(()), ()))
+    batches = (build_batch(chunk, keys, None, timestamps) for chunk in chunks())
+    counts = load(batches, cast(BatchWriter, memory), checkpoint, rejects.append, lambda _: None)
     checkpoint.delete()
     return counts, rejects
 

@@ -40,7 +40,7 @@ def test_a_file_is_dumped_as_it_was_applied_and_other_spellings_are_no_change(pr
 
     db = project.db
     for name in ("customers", "orders"):
-        old = db.with_options(decimals="exact").get_schema(name)
+        old = db.get_schema(name)
         db.set_schema(
             name,
             old.schema,

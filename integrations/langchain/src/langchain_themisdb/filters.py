@@ -16,10 +16,6 @@ _RANGES: Final = {"$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
 _MEMBERSHIPS: Final = {"$in": "IN", "$nin": "NOT IN"}
 _COMPARISONS: Final = (*_EQUALITIES, *_RANGES, *_MEMBERSHIPS, "$not")
 _NEGATIONS: Final = {"$ne": "$eq", "$nin": "$in"}
-_AMBIGUOUS: Final = (
-    " was not deleted: the filter selects it only because arrays compare as a whole; set array_matching to "
-    '"elements" to match their elements, or to "whole" to delete such texts'
-)
 
 
 class Condition:
@@ -34,15 +30,12 @@ class Condition:
         ValueError: It has an unknown or malformed operator.
     """
 
-    def __init__(self, where: Mapping[str, Any] | None, array_matching: str = "whole") -> None:
-        if array_matching not in ("elements", "whole", "checked"):
-            raise ValueError(f'array_matching must be "elements", "whole" or "checked", not {array_matching!r}')
+    def __init__(self, where: Mapping[str, Any] | None, array_matching: str = "elements") -> None:
+        if array_matching not in ("elements", "whole"):
+            raise ValueError(f'array_matching must be "elements" or "whole", not {array_matching!r}')
         self.params: dict[str, Any] = {}
         self._by_elements = array_matching == "elements"
         self.text = "" if where is None or where == {} else f"FILTER {self._filter(where)}"
-        if self.text and array_matching == "checked":
-            self._by_elements = True
-            self.text += f" FILTER {self._filter(where)} ? true : FAIL(CONCAT(d.id, {self._bind(_AMBIGUOUS)}))"
 
     def _filter(self, where: object) -> str:
         if not isinstance(where, Mapping):

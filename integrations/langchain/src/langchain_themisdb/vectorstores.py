@@ -38,8 +38,9 @@ class ThemisVectorStore(VectorStore):
 
     The `filter` of the searches and of `delete` matches metadata: `{"lang": "en"}`, or with `$eq`, `$ne`, `$gt`,
     `$gte`, `$lt`, `$lte`, `$in` and `$nin`: `{"year": {"$gte": 2020}}`. `$and`, `$or` and `$not` combine filters.
-    Nested attributes use paths: `{"author.name": "A"}`. Searches by similarity accept `score_threshold`, the minimum
-    relevance from 0 to 1. An unknown argument raises `TypeError`.
+    Nested attributes use paths: `{"author.name": "A"}`. An array matches if one of its elements does. Searches by
+    similarity accept `score_threshold`, the minimum relevance from 0 to 1.
+    An unknown argument raises `TypeError`.
 
     Args:
         embedding: The embedding model.
@@ -123,13 +124,13 @@ class ThemisVectorStore(VectorStore):
         ids: list[str] | None = None,
         *,
         filter: Mapping[str, Any] | None = None,
-        array_matching: str = "checked",
+        array_matching: str = "elements",
         **kwargs: Any,
     ) -> bool:
         """Delete the texts that have one of the IDs and match the filter; with neither, delete all.
 
-        Missing IDs are ignored. An empty filter without IDs raises `ValueError`. `array_matching` is as for the
-        SDK's `delete_where`.
+        Missing IDs are ignored. An empty filter without IDs raises `ValueError`. With `array_matching="whole"`, the
+        filter compares an array as one value.
         """
         _reject_unknown(kwargs)
         if ids is not None and filter is None:
@@ -252,11 +253,12 @@ class ThemisVectorStore(VectorStore):
             self._check_nested(name)
         if vector is None and not query.strip():
             return []
-        found = self._collection.search(
+        found = self._client.search(
+            self._collection.name,
             query,
             fields={"text": 1},
             filter=where.conditions,
-            array_matching="whole",
+            array_matching="elements",
             vector=None if vector is None else _as_floats(vector),
             limit=k,
             **{"prefix": False, **options},  # a question is complete

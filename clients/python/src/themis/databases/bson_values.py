@@ -19,30 +19,28 @@ from themis.primary_keys import row_key
 __all__ = ["BsonConverter", "IdKeys"]
 
 _PLAIN: Final[frozenset[type]] = frozenset((str, int, bool, type(None)))
-_NANOSECOND_DIGITS: Final = 9
 _SHAPES: Final = re.compile(r"(?P<object_id>[0-9a-f]{24})|(?P<integer>-?[0-9]+)|(?P<uuid>[0-9a-fA-F-]{36})")
 
 
 class BsonConverter:
-    """Decodes and converts BSON, with `digits` fractional digits in dates. Raises FileError without the driver.
+    """Decodes and converts BSON. Raises FileError without the driver.
 
     Attributes:
         bson: The driver's module.
         json_util: Its module for Extended JSON.
     """
 
-    def __init__(self, digits: int) -> None:
+    def __init__(self) -> None:
         bson = self.bson = import_optional("bson", "mongodb", "Copying from MongoDB")
         self.json_util = import_optional("bson.json_util", "mongodb", "Copying from MongoDB")
         self._options = bson.CodecOptions(datetime_conversion=bson.DatetimeConversion.DATETIME_MS)
-        end = digits - _NANOSECOND_DIGITS or None
         self._converters: dict[type, Callable[[Any], Any]] = {
             dict: self.convert_document,
             list: lambda items: [self.convert(item) for item in items],
             float: lambda number: number if math.isfinite(number) else self._rare(number),
             bson.Int64: int,
             bson.ObjectId: str,
-            bson.DatetimeMS: lambda moment: from_nanoseconds(int(moment) * 10**6)[:end] + "Z",
+            bson.DatetimeMS: lambda moment: from_nanoseconds(int(moment) * 10**6).removesuffix("000000") + "Z",
             bson.Decimal128: _decimal,
             bson.DBRef: self._reference,
             bson.Code: self._code,

@@ -72,7 +72,7 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
 
 def _open(source: str, options: argparse.Namespace, importer: FileImporter) -> AbstractContextManager[SourceDatabase]:
     chosen, path = (
-        SourceOptions(importer.collection, options.schema, options.datetimes, options.assume_utc),
+        SourceOptions(importer.collection, options.schema, options.assume_utc),
         Path(source),
     )
     if is_url(source):
@@ -85,14 +85,12 @@ def _open(source: str, options: argparse.Namespace, importer: FileImporter) -> A
         _refuse_options(options, ("schema",), "MongoDB, whose URL names the database")
         return open_mongodb(url, chosen)
     if _is_arangodump(source):
-        _refuse_options(options, ("schema", "datetimes", "assume_utc"), "an arangodump")
+        _refuse_options(options, ("schema", "assume_utc"), "an arangodump")
         return nullcontext(describe_arangodump(path, chosen))
     if path.is_file() and _is_sqlite(path):
         from themis.databases.sqlite import open_sqlite
 
         _refuse_options(options, ("schema",), "SQLite")
-        if options.datetimes == "original":
-            _refuse_options(options, ("assume_utc",), "SQLite with --datetimes original, which converts no timestamp")
         return _open_sql(partial(open_sqlite, path), chosen, importer)
     _refuse_options(options, ("assume_utc",), "a mongodump, whose times are in UTC")
     return open_mongodump(path, chosen)
@@ -106,7 +104,7 @@ def _open_sql(
 ) -> Generator[SourceDatabase]:
     earlier = importer.ask_server(find_earlier_encoding) or EarlierEncoding()
     with open_source(earlier.applied_to(chosen)) as database:
-        database.notes += earlier.notes(chosen)
+        database.notes += earlier.notes()
         yield database
 
 

@@ -23,8 +23,7 @@ class Difference(StrEnum):
     FAR_YEARS = "years before 1 or after 9999 do not sort by time"
     KEY_AS_STORED = "the values of a key are not converted, so they do not equal datetimes or booleans"
     DURATION_TEXT = (
-        "intervals stay ISO 8601 text, which does not sort by length; "
-        "they become seconds if none has months or years, and --datetimes is not given"
+        "intervals stay ISO 8601 text, which does not sort by length; they become seconds if none has months or years"
     )
     PADDING = "text is stored without its padding, so compare it with values that have no trailing spaces"
     COLLATION = "text sorts by code point, not by its collation; sort by COLLATION_KEY(text, locale)"

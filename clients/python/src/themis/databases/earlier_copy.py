@@ -27,18 +27,17 @@ class EarlierEncoding(NamedTuple):
     padded_text: str | None = None
 
     def applied_to(self, options: SourceOptions) -> SourceOptions:
-        """Return the options that keep this encoding. The user's format of timestamps wins."""
+        """Return the options that keep this encoding."""
         return options._replace(
-            datetimes=options.datetimes or ("sortable" if self.sortable_times else None),
+            has_nine_digits=self.sortable_times is not None,
             has_text_intervals=self.text_intervals is not None,
             keeps_padding=self.padded_text is not None,
         )
 
-    def notes(self, options: SourceOptions) -> list[str]:
-        """Say what is kept, given the user's options."""
+    def notes(self) -> list[str]:
+        """Say what is kept."""
         kinds = ("times with nine digits", "intervals as text", "padded text")
-        columns = self._replace(sortable_times=None) if options.datetimes else self
-        kept = ", ".join(f"{kind}, like {column}" for kind, column in zip(kinds, columns, strict=True) if column)
+        kept = ", ".join(f"{kind}, like {column}" for kind, column in zip(kinds, self, strict=True) if column)
         remedy = "for the current encoding, copy into an empty namespace"
         return [f"The namespace has an earlier copy, so this one also stores {kept}; {remedy}"] if kept else []
 

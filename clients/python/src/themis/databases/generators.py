@@ -8,14 +8,12 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis.databases.relational import Column
-from themis.databases.source import SourceDatabase
-from themis.formats import ValueFormats
+from themis.databases.source import SourceDatabase, SourceOptions
 from themis.schema.definitions import SQL_TYPE
 
 __all__ = ["depends_on_zone", "is_next_value", "omit_newer_features", "postgres_generator", "sqlite_generator"]
 
 _OF_RELEASE_0_6: Final = ("now", "uuid")
-_GENERATED_DIGITS: Final = 3
 
 # PostgreSQL's expressions are as pg_get_expr prints them.
 _PRECISION: Final = r"(?:\(\d\))?"
@@ -54,11 +52,11 @@ _SQLITE_WORD: Final = re.compile(r"'%[^']*'|[A-Z]+|\s+")
 _CONVERTED: Final = {"timestamp": "now_without_zone", "timestamptz": "now"}
 
 
-def postgres_generator(default: str, type_name: str, formats: ValueFormats) -> str | None:
+def postgres_generator(default: str, type_name: str, options: SourceOptions) -> str | None:
     """Return the generator of the time or of a UUID that a column's default stands for, if any."""
     if _FOR_UUID.fullmatch(default):
         return "uuid"
-    if type_name not in _BY_TYPE or (type_name != "date" and formats.fraction_digits != _GENERATED_DIGITS):
+    if type_name not in _BY_TYPE or (type_name != "date" and options.has_nine_digits):
         return None
     generator, expression = _BY_TYPE[type_name]
     return generator if expression.fullmatch(default) else None
@@ -74,13 +72,13 @@ def is_next_value(default: str, column: Column) -> bool:
     return column.kind == "number" and (not default or bool(_FOR_NUMBER.fullmatch(default)))
 
 
-def sqlite_generator(default: str, column: Column, formats: ValueFormats) -> str | None:
+def sqlite_generator(default: str, column: Column, options: SourceOptions) -> str | None:
     """Return the generator of the time that a default stands for, in the form that the column's values get."""
     plain = _SQLITE_WORD.sub(lambda word: word[0] if word[0][0] == "'" else word[0].strip().lower(), default)
     generator = _SQLITE.get(plain)
     if column.kind not in _CONVERTED:
         return generator if column.kind in ("text", "") and "string" in column.schema.get("type", ["string"]) else None
-    is_usable = generator not in (None, "today") and formats.fraction_digits == _GENERATED_DIGITS
+    is_usable = generator not in (None, "today") and not options.has_nine_digits
     return ("now" if generator == "now" else _CONVERTED[column.kind]) if is_usable else None
 
 

@@ -15,17 +15,15 @@ from themis.databases.mongo_indexes import MongoIndexes
 from themis.databases.source import (
     Rows,
     SourceDatabase,
-    SourceOptions,
     SourceTable,
     stored_key,
     substitute_attribute,
     valid_names,
 )
-from themis.databases.timestamps import choose_formats, note_format
 from themis.files.reader import KEY, RejectedRow
 from themis.schema.definitions import CollectionDefinition, IndexDefinition
 
-__all__ = ["MongoCollection", "create_converter"]
+__all__ = ["MongoCollection"]
 
 _OMITTED_OPTIONS: Final = {
     "validator": "validator",
@@ -35,13 +33,6 @@ _OMITTED_OPTIONS: Final = {
     "expireAfterSeconds": "expiry",
     "encryptedFields": "field encryption",
 }
-
-
-def create_converter(database: SourceDatabase, options: SourceOptions) -> BsonConverter:
-    """Create the converter for a copy. The original precision of BSON's dates is milliseconds."""
-    formats = choose_formats(None if options.datetimes == "original" else options.datetimes)
-    note_format(database, formats, ())
-    return BsonConverter(formats.fraction_digits or 0)
 
 
 class MongoCollection:

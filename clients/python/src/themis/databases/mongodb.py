@@ -8,7 +8,8 @@ from functools import partial
 from importlib import import_module
 from typing import Any, Final
 
-from themis.databases.mongo_collection import MongoCollection, create_converter
+from themis.databases.bson_values import BsonConverter
+from themis.databases.mongo_collection import MongoCollection
 from themis.databases.source import SourceDatabase, SourceOptions
 from themis.databases.urls import SourceUrl
 from themis.files.errors import FileError, import_optional
@@ -46,7 +47,7 @@ def _has_snapshots(client: Any) -> bool:
 
 def _describe(source: Any, session: Any, label: str, options: SourceOptions) -> SourceDatabase:
     database = SourceDatabase(label)
-    converter = create_converter(database, options)
+    converter = BsonConverter()
     if session is None:
         database.notes.append("This server has no snapshots, so writes during the copy may or may not be included")
     collections: list[dict[str, Any]] = []

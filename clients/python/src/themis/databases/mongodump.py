@@ -12,7 +12,7 @@ from typing import Any, BinaryIO, Final, NamedTuple
 from urllib.parse import unquote_plus
 
 from themis.databases.bson_values import BsonConverter
-from themis.databases.mongo_collection import MongoCollection, create_converter
+from themis.databases.mongo_collection import MongoCollection
 from themis.databases.source import SourceDatabase, SourceOptions
 from themis.files.errors import FileError
 from themis.files.source import InputFile
@@ -50,7 +50,7 @@ def open_mongodump(path: Path, options: SourceOptions) -> Generator[SourceDataba
     """Open a dump. Raises FileError."""
     path = path.resolve()
     database = SourceDatabase(str(path))
-    converter = create_converter(database, options)
+    converter = BsonConverter()
     with TemporaryDirectory(prefix="themis-") as folder:
         try:
             is_archive = path.is_file() and not _FILE.fullmatch(path.name)

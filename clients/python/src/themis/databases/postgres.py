@@ -32,7 +32,6 @@ from themis.databases.relational import (
     quote,
 )
 from themis.databases.source import SEQUENCE_MAX, Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
-from themis.databases.timestamps import choose_formats, note_format
 from themis.databases.urls import SourceUrl
 from themis.exact_float import ExactFloat, parse_float
 from themis.files.errors import FileError, import_optional
@@ -97,7 +96,6 @@ class _Relation:
     sql: str
     types: dict[str, ValueType] = field(default_factory=dict[str, ValueType])
     count: int = 0
-    has_microseconds: bool = False
 
 
 class _Snapshot:
@@ -105,7 +103,7 @@ class _Snapshot:
 
     def __init__(self, connection: Any, label: str, options: SourceOptions) -> None:
         self._connection, self._options = connection, options
-        self._database, self._formats = SourceDatabase(label), choose_formats(options.datetimes)
+        self._database = SourceDatabase(label)
         self._zone = connection.info.parameter_status("TimeZone")
         connection.execute(_BEGIN)
         self._schemas = self._choose_schemas()
@@ -124,7 +122,7 @@ class _Snapshot:
             raise FileError(f"The tables of {label} changed as the copy began. Run the command again.")
         self._columns, self._constraints = self._by_owner(catalog.COLUMNS), self._by_owner(catalog.CONSTRAINTS)
         types = {row.oid: row for row in self._query(catalog.TYPES)}
-        self._types = TypeCatalog(types, self._columns, self._formats, options)
+        self._types = TypeCatalog(types, self._columns, options)
 
     def describe(self) -> SourceDatabase:
         database, relations, indexes = self._database, self._relations, self._by_owner(catalog.INDEXES)
@@ -137,9 +135,6 @@ class _Snapshot:
             for row in indexes[oid]:
                 self._add_index(relation.table, row)
             relation.table.settle_primary_key(database, has_valid_keys=self._has_valid_keys(relation))
-        if any(type_.has_timestamps for relation in relations.values() for type_ in relation.types.values()):
-            precise = [relation.table.name for relation in relations.values() if relation.has_microseconds]
-            note_format(database, self._formats, precise)
         tables = [relation.table for relation in relations.values()]
         if self._options.declares_types:
             declare_types(tables)
@@ -164,14 +159,13 @@ class _Snapshot:
         return str(row.name) if row.schema == self._main_schema else f"{row.schema}_{row.name}"
 
     def _add_column(self, relation: _Relation, row: Any, findings: set[Difference]) -> None:
-        # The clients that need --datetimes write durations as text.
         if relation.types[row.name].has_intervals and (
-            Difference.DURATION_TEXT in findings or self._options.has_text_intervals or not self._formats.lossless
+            Difference.DURATION_TEXT in findings or self._options.has_text_intervals or self._options.has_nine_digits
         ):
             relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
             findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS}
         type_, domains = relation.types[row.name], self._types.domains(row.type)
-        if not self._formats.lossless or type_.name == "timestamp":
+        if self._options.has_nine_digits or type_.name == "timestamp":
             findings = findings - {Difference.MICROSECONDS}
         column = relation.table.columns[row.name] = Column(
             row.name,
@@ -223,7 +217,6 @@ class _Snapshot:
         findings = {name: set[Difference]() for name in relation.types}
         for name, finding in compress(meanings, flags):
             findings[name].add(finding)
-        relation.has_microseconds = any(Difference.MICROSECONDS in found for found in findings.values())
         return findings
 
     def _has_valid_keys(self, relation: _Relation) -> bool:
@@ -279,7 +272,7 @@ class _Snapshot:
             else:
                 column.generator = f"sequence:{sequence}"
                 self._skip_used_numbers(relation, row.name, sequence)
-        elif generator := postgres_generator(default, type_.name, self._formats):
+        elif generator := postgres_generator(default, type_.name, self._options):
             column.generator = generator
             if depends_on_zone(default, generator) and self._zone not in ("UTC", "Etc/UTC", "GMT"):
                 self._database.notes.append(f"{where}: its default is the time in UTC, not in {self._zone}")

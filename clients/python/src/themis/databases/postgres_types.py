@@ -18,8 +18,7 @@ import msgspec
 from themis.databases.differences import Difference, UniqueDifference
 from themis.databases.json_numbers import storable_json
 from themis.databases.source import SourceOptions
-from themis.databases.timestamps import fraction_text
-from themis.formats import ValueFormats
+from themis.files.timestamps import fraction_text
 
 __all__ = ["TypeCatalog", "ValueType"]
 
@@ -87,12 +86,12 @@ def _date(value: msgspec.Raw) -> str:
     return f"{year:+07}-{rest}" if year else f"0000-{rest}"
 
 
-def _timestamp(zone: str, formats: ValueFormats, value: msgspec.Raw) -> str:
+def _timestamp(zone: str, options: SourceOptions, value: msgspec.Raw) -> str:
     text = _date(value).removesuffix("+00:00")
     if text.endswith("infinity"):
         return text
     seconds, _, fraction = text.partition(".")
-    return f"{seconds}{fraction_text(fraction, formats)}{zone}"
+    return f"{seconds}{fraction_text(fraction, has_nine_digits=options.has_nine_digits)}{zone}"
 
 
 def _time(value: msgspec.Raw) -> str:
@@ -132,9 +131,9 @@ def _nested(type_: ValueType) -> ValueType:
     return type_._replace(difference=Difference.NESTED, uniqueness=UniqueDifference.NESTED)
 
 
-def _known_types(formats: ValueFormats) -> list[ValueType]:
+def _known_types(options: SourceOptions) -> list[ValueType]:
     moment, rounded = {**_STRING, "format": "date-time"}, UniqueDifference.NUMBERS
-    local, instant = partial(_timestamp, "", formats), partial(_timestamp, "Z", formats)
+    local, instant = partial(_timestamp, "", options), partial(_timestamp, "Z", options)
     return [
         ValueType("bool", {"type": ["boolean"]}, "boolean"),
         *(ValueType(name, _INTEGER, "number") for name in ("int2", "int4", "int8")),
@@ -163,11 +162,9 @@ def _known_types(formats: ValueFormats) -> list[ValueType]:
 class TypeCatalog:
     """The types of a database, from the rows of `postgres_catalog.TYPES` and `COLUMNS`."""
 
-    def __init__(
-        self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], formats: ValueFormats, options: SourceOptions
-    ) -> None:
+    def __init__(self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], options: SourceOptions) -> None:
         self._types, self._columns = types, columns
-        self._known = {known.name: known for known in _known_types(formats)}
+        self._known = {known.name: known for known in _known_types(options)}
         if options.assumes_utc:
             self._known["timestamp"] = self._known["timestamptz"]
         if options.keeps_padding:

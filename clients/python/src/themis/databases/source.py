@@ -10,7 +10,6 @@ from unicodedata import combining, normalize
 
 from themis.files.errors import FileError
 from themis.files.reader import RejectedRow
-from themis.formats import DatetimeFormat
 from themis.names import InvalidName, key_of
 from themis.schema.definitions import MIGRATIONS, CollectionDefinition, GraphDefinition
 
@@ -42,19 +41,19 @@ Rows: TypeAlias = Generator[dict[str, Any] | RejectedRow, None, None]
 
 
 class SourceOptions(NamedTuple):
-    """The user's choice of what to copy, and of the encoding of values."""
+    """The user's choice of what to copy, and the encoding of an earlier copy in the namespace."""
 
     collection: str | None = None
     schemas: Sequence[str] = ()
-    datetimes: DatetimeFormat | None = None
     assumes_utc: bool = False
+    has_nine_digits: bool = False
     has_text_intervals: bool = False
     keeps_padding: bool = False
 
     @property
     def declares_types(self) -> bool:
         """Whether all values get the encoding that the SQL types of a schema stand for."""
-        return not (self.datetimes or self.has_text_intervals or self.keeps_padding)
+        return not (self.has_nine_digits or self.has_text_intervals or self.keeps_padding)
 
 
 @dataclass(slots=True)

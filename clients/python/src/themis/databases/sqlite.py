@@ -25,10 +25,8 @@ from themis.databases.json_numbers import storable_json
 from themis.databases.relational import Column, Table, declare_types, define_collection, note_differences, quote
 from themis.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable
 from themis.databases.sql_expressions import Translator, UntranslatableError, tokenize
-from themis.databases.timestamps import choose_formats, fraction_text, note_format
 from themis.files.errors import FileError
-from themis.files.timestamps import with_digits
-from themis.formats import ValueFormats
+from themis.files.timestamps import encode_timestamp
 from themis.names import key_of
 from themis.primary_keys import join_key
 
@@ -73,10 +71,9 @@ class _Snapshot:
 
     def __init__(self, connection: sqlite3.Connection, label: str, options: SourceOptions) -> None:
         self._connection, self._options = connection, options
-        self._database, self._formats = SourceDatabase(label), choose_formats(options.datetimes)
+        self._database = SourceDatabase(label)
         self._conversions: dict[tuple[str, str], str] = {}
         """By table and column: a declared type, or `bytes` if some values have no JSON of their own."""
-        self._precise: dict[str, None] = {}
         # Invalid UTF-8 then rejects one row instead of ending the query.
         connection.text_factory = partial(str, encoding="utf-8", errors="surrogateescape")
         encoding = self._value("PRAGMA encoding")
@@ -94,8 +91,6 @@ class _Snapshot:
             catalog.add_checks(table, statements[name], database.omissions)
             catalog.add_indexes(table, self._connection, name)
             self._settle_primary_key(name, table)
-        if "timestamp" in self._conversions.values():
-            note_format(database, self._formats, list(self._precise))
         if self._options.declares_types:
             declare_types(tables.values())
         note_differences(tables.values(), database)
@@ -156,7 +151,7 @@ class _Snapshot:
                     column.sql_type = self._type_as_stored(name, own)
             if is_generated:
                 omissions.append(f"expression of the generated column {table.name}.{own}, whose values are copied")
-            elif generator := default and sqlite_generator(default, column, self._formats):
+            elif generator := default and sqlite_generator(default, column, self._options):
                 column.generator = generator
             elif default is not None and default.upper() != "NULL":
                 try:
@@ -173,7 +168,7 @@ class _Snapshot:
 
     def _apply_declared_type(self, name: str, column: Column, declared: str) -> None:
         type_ = next((type_ for pattern, type_ in _DECLARED.items() if re.match(pattern, declared)), None)
-        if type_ is None or (type_ == "timestamp" and self._options.datetimes == "original"):
+        if type_ is None:
             return
         quoted = quote(column.name)
         if self._exists(name, f"{quoted} IS NOT NULL AND ({_IS_OF_TYPE[type_].format(quoted)}) IS NOT 1"):
@@ -195,15 +190,13 @@ class _Snapshot:
         is_precise, has_any, has_all = self._connection.execute(f"SELECT {found} FROM {quote(name)}").fetchone()
         if self._options.assumes_utc:
             has_any = has_all = True
-        if is_precise:
-            self._precise[name] = None
         if has_any:
             column.kind = "timestamptz"
         if has_all or not has_any:
             column.sql_type = column.kind
         if not has_all:
             column.differences.add(Difference.MIXED_ZONES if has_any else Difference.NO_ZONE)
-        elif is_precise and self._formats.lossless:
+        elif is_precise and not self._options.has_nine_digits:
             column.differences.add(Difference.MICROSECONDS)
 
     def _settle_primary_key(self, name: str, table: Table) -> None:
@@ -229,7 +222,7 @@ class _Snapshot:
         by_type: dict[str, Callable[[Any], Any]] = {
             "bytes": _plain,
             "boolean": bool,
-            "timestamp": partial(_timestamp, self._formats, "Z" if self._options.assumes_utc else ""),
+            "timestamp": partial(_timestamp, self._options),
             "json": lambda value: storable_json(msgspec.Raw(str(value).strip().encode(errors="surrogateescape"))),
         }
         converters = [
@@ -284,15 +277,15 @@ def _plain(value: object) -> object:
     return base64.b64encode(value).decode() if isinstance(value, bytes) else value
 
 
-def _timestamp(formats: ValueFormats, default_zone: str, text: str) -> str:
-    seconds, _, rest = (with_digits(text, 9) or text).partition(".")
-    return seconds + fraction_text(rest[:9], formats) + (rest[9:] or default_zone)
+def _timestamp(options: SourceOptions, text: str) -> str:
+    encoded = encode_timestamp(text, has_nine_digits=options.has_nine_digits) or text
+    return f"{encoded.removesuffix('Z')}Z" if options.assumes_utc else encoded
 
 
 def _timestamp_digits(encoding: str, value: bytes | None) -> int | None:
     """Return the significant digits of a timestamp's fraction; None for any other text."""
     text = (value or b"").decode(encoding, "replace")
-    if with_digits(text, 3) is None:
+    if encode_timestamp(text) is None:
         return None
     fraction = re.search(r"\.([0-9]+)", text)
     return len(fraction[1].rstrip("0")) if fraction else 0

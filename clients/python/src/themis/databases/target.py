@@ -79,9 +79,8 @@ class Target:
         """Write a row and delete it, now and then: the server cancels a change that has had no write for an hour."""
         if self._change is not None and time.monotonic() - self._kept_alive_s >= _KEEP_ALIVE_S:
             self._kept_alive_s, staging, key = time.monotonic(), next(iter(self.collections.values())), str(uuid4())
-            rows = self._client.collection(staging.name, model=cast(Model, staging.model))
-            rows.put(key, {})
-            rows.delete(key)
+            self._client.put(cast(Model, staging.model), staging.name, key, {})
+            self._client.delete(cast(Model, staging.model), staging.name, key)
 
     def publish(self) -> None:
         """Add the definitions, and give the collections their names. Raises FileError if nothing was changed."""

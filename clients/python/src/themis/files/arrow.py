@@ -12,6 +12,7 @@ from uuid import UUID
 
 import msgspec
 
+from themis.exact_float import ExactFloat
 from themis.files.column_types import JSON, NULLS, SPARSE, flags_of
 from themis.files.dates import from_nanoseconds
 from themis.files.reader import is_list, is_object
@@ -163,7 +164,7 @@ def to_json_value(value: Any, report: ConversionCallback) -> Any:
     if isinstance(value, date | time):
         return value.isoformat()
     if isinstance(value, Decimal):
-        return _decimal(value, report)
+        return _decimal(value)
     if isinstance(value, bytes):
         try:
             return value.decode()
@@ -188,14 +189,9 @@ def _without_nat(texts: Any) -> Any:
     return [_without_nat(text) for text in texts] if is_list(texts) else None if texts == "NaT" else texts
 
 
-def _decimal(value: Decimal, report: ConversionCallback) -> int | float | None:
+def _decimal(value: Decimal) -> int | float | None:
     if not value.is_finite():
         return None
-    if value == value.to_integral_value() and int(value) in _INTEGERS:
-        return int(value)
-    rounded = float(value)
-    if Decimal(repr(rounded)) != value:
-        report(
-            "rounded", f"{value} is rounded to {rounded!r}, and others may be too; import as text to keep all digits"
-        )
-    return rounded
+    if value == value.to_integral_value():
+        return int(value) if int(value) in _INTEGERS else ExactFloat(f"{int(value)}e0")
+    return ExactFloat(f"{value:f}")

@@ -35,6 +35,7 @@ from themis.files.errors import FileError
 from themis.files.exact_json import QuotedNumber
 from themis.files.reader import is_list, is_object
 from themis.files.series import points_to_series
+from themis.files.timestamps import encode_timestamp
 from themis.primary_keys import offered_key
 
 __all__ = [
@@ -154,8 +155,8 @@ class BatchWriter:
     def _create_atomically(self, items: Sequence[Item]) -> dict[int, Item]:
         """Create the missing documents in one transaction, and return the others."""
         with self._client.transaction() as transaction:
-            collection = transaction.collection(self._collection, model=self._model)
-            stored = collection.batch_get([key for key, _ in items])
+            collection = transaction.collection(self._collection)
+            stored = [collection.get(key) for key, _ in items]
             for item, old in zip(items, stored, strict=True):
                 if old is None:
                     collection.put(*item)
@@ -323,6 +324,8 @@ def _json_equal(left: object, right: object) -> bool:
         return len(left) == len(right) and all(map(_json_equal, left, right))
     if isinstance(right, QuotedNumber) and left == right.text:  # as release 0.6 imported it
         return True
+    if isinstance(left, str) and left != right:  # a timestamp in an older encoding
+        return right is not None and encode_timestamp(left) == right
     return isinstance(left, bool) == isinstance(right, bool) and left == right
 
 

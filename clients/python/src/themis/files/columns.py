@@ -341,9 +341,12 @@ def _number_column(
     if declared is None and _may_be_dates(profile, forms):
         return _numeric_date_ambiguity(profile, looks)
     notes = (f"the unit {unit} is dropped",) if unit else ()
-    if profile.longest:
-        notes = (*notes, f"{profile.longest} is rounded to 17 digits; --type {profile.name}=text keeps all digits")
     if declared == "fraction":
+        if profile.longest:
+            notes = (
+                *notes,
+                f"{profile.longest} is rounded as a fraction; --type {profile.name}=number keeps all digits",
+            )
         return _build_column(
             profile, "number", lambda text: _parse_percentage(text, mark), conventions, has_invalid=True, notes=notes
         )

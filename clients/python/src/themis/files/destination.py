@@ -14,10 +14,12 @@ from themis.files.definition import Sidecar, infer_model
 from themis.files.errors import FileError
 from themis.files.import_options import find_column
 from themis.files.keys import EdgeBuilder, KeyExtractor
+from themis.files.loading import Batch, build_batch
 from themis.files.reader import RowChunk, RowReader
 from themis.files.records import TypedTableReader
 from themis.files.schema_inference import infer_schema
 from themis.files.source import InputFile
+from themis.files.timestamps import TimestampEncoder
 from themis.schema.definitions import CollectionDefinition, SchemaDefinition, fetch_schema, set_schema
 
 __all__ = ["Destination", "KeyColumns", "prepare_destination"]
@@ -39,14 +41,17 @@ class KeyColumns(NamedTuple):
         columns = [member.name for member in rows.columns]
         return cls([find_column(name, columns) for name in key], [_resolve_endpoint(name, columns) for name in edge])
 
-    def key_extractor(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> KeyExtractor:
-        """Create the key extractor for one pass over the file."""
-        count = rows.count or source.size // _BYTES_PER_ROW
-        if destination is None:
-            return KeyExtractor(self.key, count)
-        return KeyExtractor(
-            self.key, count, primary_key=destination.primary_key, has_points=destination.model == "timeseries"
+    def batches(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> Iterator[Batch]:
+        """Read a file once, and yield its documents with their keys. A preview has no destination."""
+        keys = KeyExtractor(
+            self.key,
+            rows.count or source.size // _BYTES_PER_ROW,
+            primary_key=() if destination is None else destination.primary_key,
+            has_points=destination is not None and destination.model == "timeseries",
         )
+        edges, timestamps = self.edge_builder(), TimestampEncoder(rows)
+        for chunk in rows.chunks() if destination is None else destination.chunks(rows):
+            yield build_batch(chunk, keys, edges, timestamps)
 
     def edge_builder(self) -> EdgeBuilder | None:
         """Create the edge builder, if the rows are imported as edges."""

@@ -33,7 +33,6 @@ from themis.files.source import DECOMPRESSION_ERRORS, InputFile, spool
 from themis.files.staged_import import UnpublishedError
 from themis.files.stored_types import restore_types
 from themis.files.table import TableReader
-from themis.files.timestamps import TimestampFormatter
 from themis.flags import create_client
 from themis.schema.errors import reason_of
 from themis.shell.text import escape_controls
@@ -83,14 +82,11 @@ class FileImporter:
 
     def run(self, job: FileJob) -> None:
         """Load or preview a file."""
-        is_dump = isinstance(job.rows, DumpReader)
         with naming_damage(job.source.name):
-            timestamps = TimestampFormatter(job.rows, "original" if is_dump else self._options.datetimes)
-            timestamps.update_preview()
             if self._options.dry_run:
                 print(report.format_preview(job.source.name, job.rows))
                 return
-            counts = self._load(job, timestamps)
+            counts = self._load(job)
         self.rejected += counts.rejected
         self.has_stored |= job.is_empty_export or not counts.stored_nothing()
 
@@ -140,7 +136,7 @@ class FileImporter:
     def _restore_types(self, client: ThemisClient, collection: str, tables: Sequence[TableReader]) -> None:
         options = self._options
         for table in tables:
-            restore_types(client, collection, table, self._key_columns(table), options.on_duplicate, options.datetimes)
+            restore_types(client, collection, table, self._key_columns(table), options.on_duplicate)
 
     def _key_columns(self, rows: RowReader) -> KeyColumns:
         options = self._options
@@ -148,7 +144,7 @@ class FileImporter:
             rows, map(decode_argument, options.key or options.primary_key), map(decode_argument, options.edge or ())
         )._replace(is_primary=bool(options.primary_key))
 
-    def _load(self, job: FileJob, timestamps: TimestampFormatter) -> ImportCounts:
+    def _load(self, job: FileJob) -> ImportCounts:
         options, source, rows = self._options, job.source, job.rows
         key_columns = self._key_columns(rows)
         notes_shown = len(rows.notes)
@@ -157,7 +153,7 @@ class FileImporter:
         started, rejects = time.monotonic(), options.rejects
         rejects_bytes = rejects.stat().st_size if self.rejected and rejects is not None and rejects.is_file() else None
         with create_client(options) as client:
-            run = FileLoad(client, job, key_columns, timestamps, options, partial(self.reject_sink, source.name))
+            run = FileLoad(client, job, key_columns, options, partial(self.reject_sink, source.name))
             try:
                 counts = run.store(may_stage=True)
             except UnpublishedError as error:

@@ -19,13 +19,12 @@ from themis.files.deferred_keys import without_foreign_keys
 from themis.files.definition import Sidecar
 from themis.files.destination import Destination, KeyColumns, prepare_destination
 from themis.files.errors import FileError
-from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.loading import ImportCounts, load
 from themis.files.pieces import PieceLoader, announcing, encode_batch, load_entities
 from themis.files.reader import RejectedRow, RowReader
 from themis.files.report import Progress
 from themis.files.source import InputFile
 from themis.files.staged_import import StagedImport
-from themis.files.timestamps import TimestampFormatter
 from themis.shell.text import escape_controls
 
 __all__ = ["FileJob", "FileLoad"]
@@ -72,7 +71,6 @@ class FileLoad:
     client: ThemisClient
     job: FileJob
     key_columns: KeyColumns
-    timestamps: TimestampFormatter
     options: argparse.Namespace
     reject_sink: Callable[..., AbstractContextManager[Callable[[RejectedRow], None]]]
     has_met_orphans: bool = False
@@ -117,8 +115,6 @@ class FileLoad:
         """Return the state of the file, and what decides how its rows are stored."""
         options, path = self.options, self.job.source.path
         read_options = {name: value for name, value in vars(options).items() if name in _CHECKPOINT_OPTIONS}
-        if options.datetimes:  # only then, so that the checkpoints of earlier releases stay valid
-            read_options["datetimes"] = options.datetimes
         status = path.stat()
         file: list[object] = [str(path.resolve()), status.st_size, status.st_mtime_ns]
         return file, [read_options, self.key_columns.key, self.key_columns.edge]
@@ -162,17 +158,13 @@ class FileLoad:
             destination.constraints,
             collection.created_at,
         )
-        chunks = self.timestamps.apply(destination.chunks(rows))
-        keys, edges = (
-            self.key_columns.key_extractor(rows, self.job.source, destination),
-            self.key_columns.edge_builder(),
-        )
+        batches = self.key_columns.batches(rows, self.job.source, destination)
         if as_runs:
             size_bytes = self.job.source.path.stat().st_size
             ingest = announcing(partial(load_entities, self.client, collection.name), total_bytes=size_bytes)
             loader = PieceLoader(ingest, writer, reject, report, overlaps=True, checkpoint=checkpoint)
-            return loader.load(encode_batch(build_batch(chunk, keys, edges)) for chunk in chunks)
-        counts = load(chunks, keys, edges, writer, checkpoint, reject, report)
+            return loader.load(map(encode_batch, batches))
+        counts = load(batches, writer, checkpoint, reject, report)
         self.has_met_orphans = writer.has_met_orphans
         return counts
 

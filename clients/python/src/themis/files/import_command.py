@@ -7,7 +7,7 @@ import sys
 from collections import deque
 from contextlib import ExitStack, nullcontext
 from pathlib import Path
-from typing import Any, Final, cast, get_args
+from typing import Any, Final, cast
 
 from themis import ThemisError
 from themis.databases.command import copy_database, is_database
@@ -20,7 +20,6 @@ from themis.files.file_import import FileImporter, decode_argument, naming_damag
 from themis.files.formats import FORMATS
 from themis.files.import_options import TYPES, parse_type_option
 from themis.flags import add_connection_flags
-from themis.formats import DatetimeFormat
 from themis.shell.errors import format_error
 from themis.shell.text import escape_controls
 from themis.urn import MODELS
@@ -82,11 +81,6 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         action="extend",
         default=[],
         help="key columns that also become the primary key of a new collection",
-    )
-    parser.add_argument(
-        "--datetimes",
-        choices=get_args(DatetimeFormat),
-        help="format of timestamps, as in the SDKs (default: original; for a database, that of connect)",
     )
     parser.add_argument(
         "--assume-utc",

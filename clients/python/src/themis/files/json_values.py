@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 from themis.files import exact_json, extended_json
 from themis.files.encoding import Encoding, read_text_chunks
 from themis.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
-from themis.files.import_options import ImportOptions
+from themis.files.import_options import ImportOptions, find_column
 from themis.files.reader import CHUNK_ROWS, KEY, RejectedRow, RowChunk, is_list, is_object
 from themis.files.records import preview_columns
 from themis.files.source import InputFile
@@ -78,6 +78,9 @@ class JsonReader:
         if not sample and not is_dump:
             raise NoRowsError(f"{source.name} has no records")
         self.columns = preview_columns(record for record in sample if is_object(record))
+        names = [column.name for column in self.columns]
+        self.texts = {find_column(name, names) for name, type_ in options.types.items() if type_ == "text"}
+        """The attributes whose strings are not timestamps."""
 
     def chunks(self) -> Iterator[RowChunk]:
         """See `RowReader`."""

@@ -39,7 +39,7 @@ class KeyExtractor:
     def __init__(
         self, columns: Sequence[str], rows: int, *, primary_key: Sequence[str] = (), has_points: bool = False
     ) -> None:
-        self._columns, self._primary_key, self._has_points = columns, primary_key, has_points
+        self._columns, self.primary_key, self._has_points = columns, primary_key, has_points
         self._seen = _DuplicateCounter(rows)
 
     def extract(self, document: dict[str, Any]) -> str:
@@ -59,13 +59,13 @@ class KeyExtractor:
         return self._uuid(row if row.isascii() else normalize("NFC", row.decode()).encode())
 
     def _explicit_key(self, document: dict[str, Any]) -> str | None:
-        is_primary = sorted(self._columns) == sorted(self._primary_key)
+        is_primary = sorted(self._columns) == sorted(self.primary_key)
         if self._columns and not is_primary:
             return ":".join([_key_string(document.get(column), column) for column in self._columns])
         if not self._columns and document.get("_key") is not None:
             return _key_string(document["_key"], "_key")
-        if self._columns or (self._primary_key and all(column in document for column in self._primary_key)):
-            return join_key([_key_string(document.get(column), column) for column in self._primary_key])
+        if self._columns or (self.primary_key and all(column in document for column in self.primary_key)):
+            return join_key([_key_string(document.get(column), column) for column in self.primary_key])
         return None if document.get("_id") is None else _key_string(document["_id"], "_id")
 
     def _uuid(self, row: bytes) -> str:

@@ -18,6 +18,7 @@ from themis.files.checkpoint import Checkpoint
 from themis.files.deferred_rows import DeferredRows
 from themis.files.keys import EdgeBuilder, KeyExtractor, MissingKeyError
 from themis.files.reader import KEY, RejectedRow, RowChunk
+from themis.files.timestamps import TimestampEncoder
 
 __all__ = ["Batch", "ImportCounts", "build_batch", "load"]
 
@@ -55,9 +56,7 @@ class Batch(NamedTuple):
 
 
 def load(
-    chunks: Iterable[RowChunk],
-    keys: KeyExtractor,
-    edges: EdgeBuilder | None,
+    batches: Iterable[Batch],
     writer: BatchWriter,
     checkpoint: Checkpoint | None,
     reject: Callable[[RejectedRow], None],
@@ -101,8 +100,7 @@ def load(
     ):
         deferred = DeferredRows(constraints, file)
         try:
-            for chunk in chunks:
-                batch = build_batch(chunk, keys, edges)
+            for batch in batches:
                 if batch.last_row <= done:
                     for row, item in zip(batch.rows, batch.items, strict=True):
                         if row in was_deferred:
@@ -142,12 +140,15 @@ def _record(key: str, document: dict[str, Any]) -> dict[str, Any]:
     return {KEY: key, **document} if key else document
 
 
-def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None) -> Batch:
-    """Assign keys to the documents of a chunk, rejecting those without one."""
+def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None, timestamps: TimestampEncoder) -> Batch:
+    """Assign keys to the documents of a chunk, rejecting those without one, and encode their timestamps."""
     rows: list[int] = []
     items: list[tuple[str, dict[str, Any]]] = []
     rejects = list(chunk.rejects)
     for row, document in zip(chunk.rows, chunk.documents, strict=True):
+        # A primary key is made of stored values. Other keys are derived from the file's, as stored ones were.
+        timed = timestamps.attributes(document)
+        timestamps.encode(document, [name for name in keys.primary_key if name in timed])
         try:
             if edges is not None:
                 edges.add(document)
@@ -155,6 +156,7 @@ def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None) 
         except MissingKeyError as error:
             rejects.append(RejectedRow(row, str(error), document))
             continue
+        timestamps.encode(document, timed)
         rows.append(row)
         items.append((key, document))
     last_row = max([*chunk.rows[-1:], *(reject.row for reject in chunk.rejects)], default=0)

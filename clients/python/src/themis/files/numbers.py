@@ -5,8 +5,11 @@ The decimal mark can be ambiguous: 1.234 is either slightly more than one or mor
 
 from __future__ import annotations
 
+import math
 import re
 from typing import Final, NamedTuple
+
+from themis.exact_float import parse_float
 
 __all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse"]
 
@@ -89,7 +92,7 @@ def parse(text: str, mark: str) -> int | float:
     if _PLAIN.fullmatch(text):
         return int(text)
     if mark != "," and _POINT.fullmatch(text):
-        return _int_if_integral(float(text))
+        return _fraction(text)
     parts = _parts(text)
     if parts is None:
         raise ValueError(text)
@@ -103,7 +106,7 @@ def parse(text: str, mark: str) -> int | float:
     sign = "-" if is_negative else ""
     if not found and not parts["power"]:
         return int(sign + digits)
-    return _int_if_integral(float(f"{sign}{digits or 0}.{fraction or 0}{parts['power']}"))
+    return _fraction(f"{sign}{digits.lstrip('0') or 0}.{fraction or 0}{parts['power']}")
 
 
 def format_unambiguously(number: float) -> str:
@@ -112,9 +115,12 @@ def format_unambiguously(number: float) -> str:
     return f"{text}0" if _THREE_DECIMALS.fullmatch(text) else text
 
 
-def _int_if_integral(number: float) -> int | float:
-    """Convert 12.0 to 12, as spreadsheets do."""
-    return int(number) if number.is_integer() and abs(number) < 1 << 53 else number
+def _fraction(digits: str) -> int | float:
+    """Keep the digits that a double would round, and convert 12.0 to 12, as spreadsheets do."""
+    number = parse_float(digits)
+    if math.isinf(number):
+        return float(digits)
+    return int(number) if type(number) is float and number.is_integer() and abs(number) < 1 << 53 else number
 
 
 def _parts(text: str) -> dict[str, str] | None:

@@ -117,7 +117,7 @@ class ParquetReader:
     def _report(self, kind: str, message: str) -> None:
         if kind not in self._reported:
             self._reported.add(kind)
-            self.notes.append(f"{message} (--type COLUMN=text)" if kind.endswith("rounded") else message)
+            self.notes.append(message)
 
 
 def _extension_type_note(field: Any) -> str:

@@ -11,6 +11,7 @@ from typing import Any, Final, TextIO
 
 from themis.files.loading import ImportCounts
 from themis.files.reader import ColumnPreview, RowReader
+from themis.files.timestamps import preview_stored
 from themis.shell.layout import format_table
 from themis.shell.text import escape_controls
 
@@ -26,7 +27,7 @@ def format_preview(name: str, rows: RowReader) -> str:
     columns = shutil.get_terminal_size((120, 24)).columns
     lines = [f"{name}: {_head(rows)}"]
     if rows.columns:
-        cells = [[column.name, column.type, _examples(column)] for column in rows.columns]
+        cells = [[column.name, column.type, _examples(column)] for column in preview_stored(rows)]
         lines += ["", *format_table(["member", "type", "examples"], cells, columns)]
     notes = [f"{column.name}: {note}" for column in rows.columns for note in column.notes]
     return "\n".join(
@@ -46,9 +47,15 @@ def _examples(column: ColumnPreview) -> str:
     """Format the example values, with the raw text where it differs from the stored value."""
     found: list[str] = []
     for text, value in column.examples:
-        stored = value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
-        shown = stored if _is_same(text, value) else f"{text} → {stored}"
-        found.append(shown if len(shown) <= _EXAMPLE_CHARS else f"{shown[:_EXAMPLE_CHARS]}…")
+        stored = (
+            value
+            if isinstance(value, str)
+            else repr(value)
+            if isinstance(value, float)
+            else json.dumps(value, ensure_ascii=False)
+        )
+        parts = [stored] if _is_same(text, value) else [text, stored]
+        found.append(" → ".join(one if len(one) <= _EXAMPLE_CHARS else f"{one[:_EXAMPLE_CHARS]}…" for one in parts))
     return " · ".join(found)
 
 

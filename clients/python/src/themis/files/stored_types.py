@@ -26,8 +26,7 @@ from themis.files.keys import KeyExtractor
 from themis.files.loading import build_batch
 from themis.files.reader import RowChunk, RowReader
 from themis.files.table import TableReader
-from themis.files.timestamps import TimestampFormatter
-from themis.formats import DatetimeFormat
+from themis.files.timestamps import TimestampEncoder
 from themis.schema.errors import reason_of
 
 __all__ = ["restore_types"]
@@ -67,7 +66,6 @@ def restore_types(
     table: RowReader,
     columns: KeyColumns,
     duplicates: DuplicatePolicy,
-    datetimes: DatetimeFormat | None = None,
 ) -> None:
     """Retype a column if `target` has more of the table's rows with the other type. Raises FileError."""
     if not isinstance(table, TableReader) or not (others := _other_columns(table)):
@@ -76,17 +74,17 @@ def restore_types(
         collection = client.get_collection(target)
     except NotFound:
         return
-    primary_key, timestamps = Constraints.fetch(client, target).primary_key, TimestampFormatter(table, datetimes)
+    primary_key, timestamps = Constraints.fetch(client, target).primary_key, TimestampEncoder(table)
 
     def keys_of(probe: _Probe, subsets: Sequence[Sequence[str]]) -> list[str]:
         return derive_keys([probe[0] | {name: probe[1][name] for name in subset} for subset in subsets])
 
     def derive_keys(rows: list[_Row]) -> list[str]:
-        [chunk] = timestamps.apply([RowChunk(list(range(len(rows))), rows, [])])
+        chunk = RowChunk(list(range(len(rows))), rows, [])
         keys = KeyExtractor(
             columns.key, len(rows), primary_key=primary_key, has_points=collection.model == "timeseries"
         )
-        return sorted(build_batch(chunk, keys, columns.edge_builder()).keys - {""})
+        return sorted(build_batch(chunk, keys, columns.edge_builder(), timestamps).keys - {""})
 
     probes = list(_probes(table, others))
     in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]

@@ -1,27 +1,35 @@
-"""Gives the timestamps of a file one of the SDKs' formats, so that they compare by time."""
+"""Gives imported timestamps the encoding of the SDKs, so that they compare by time."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any, Final
 
 from themis.files import dates
-from themis.files.reader import TAG, TIME, RowChunk, RowReader, is_list, is_object
-from themis.files.records import TypedTableReader
+from themis.files.extended_json import applies_to
+from themis.files.json_values import JsonReader
+from themis.files.parquet import ParquetReader
+from themis.files.reader import TAG, TIME, ColumnPreview, RowReader, is_list, is_object
 from themis.files.table import TableReader
-from themis.formats import DatetimeFormat, ValueFormats
 
-__all__ = ["TimestampFormatter", "with_digits"]
+__all__ = ["TimestampEncoder", "encode_timestamp", "fraction_text", "preview_stored"]
 
 _TIMESTAMP: Final = re.compile(
     r"[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?(?:Z| ?[+-][0-9]{2}(?::?[0-9]{2})?)?"
 )
 _IDENTIFIERS: Final = ("_key", "_id", "_from", "_to", TIME)
+_MAY_HOLD_TIMES: Final = frozenset((str, list, dict))
 
 
-def with_digits(text: str, digits: int) -> str | None:
-    """Write an ISO 8601 timestamp with so many fractional digits, in UTC if it has an offset. None for other text."""
+def fraction_text(digits: str, *, has_nine_digits: bool = False) -> str:
+    """Return the fraction of a second with its point: three digits, or nine if three would lose some."""
+    width = 9 if has_nine_digits or digits[3:9].strip("0") else 3
+    return f".{digits.ljust(width, '0')[:width]}"
+
+
+def encode_timestamp(text: str, *, has_nine_digits: bool = False) -> str | None:
+    """Encode an ISO 8601 timestamp, in UTC if it has an offset. None for other text."""
     if not _TIMESTAMP.fullmatch(text):
         return None
     try:
@@ -29,45 +37,58 @@ def with_digits(text: str, digits: int) -> str | None:
     except (ValueError, OverflowError):
         return None
     seconds, _, fraction = canonical.removesuffix("Z").partition(".")
-    return f"{seconds}.{fraction.ljust(digits, '0')[:digits]}{'Z' if canonical.endswith('Z') else ''}"
+    return f"{seconds}{fraction_text(fraction, has_nine_digits=has_nine_digits)}{'Z' if canonical[-1] == 'Z' else ''}"
 
 
-class TimestampFormatter:
-    """Applies `--datetimes` to a file. Keys, points' times and tags, and a table's text columns stay as they are."""
+class TimestampEncoder:
+    """Encodes the timestamps of a file: in columns of that type, and anywhere in JSON, which has no such type.
 
-    def __init__(self, rows: RowReader, datetimes: DatetimeFormat | None) -> None:
-        self._rows, self._digits = rows, ValueFormats(datetimes).fraction_digits
-        self._advises = datetimes is None and not isinstance(rows, TypedTableReader)
-        texts = [column.name for column in rows.columns if column.type == "text" and isinstance(rows, TableReader)]
-        self._exempt = {*_IDENTIFIERS, *texts, *(column.name for column in rows.columns if column.name.startswith(TAG))}
+    Keys, the times and tags of points, and the JSON records that ThemisDB or ArangoDB exported stay as they are.
+    """
 
-    def update_preview(self) -> None:
-        """Show the format in the examples. Without the option, name the columns whose first rows need it."""
-        first = next(self._rows.chunks(), RowChunk([], [], [])).documents if self._advises else []
-        for at, column in enumerate(self._rows.columns):
-            if column.name in self._exempt:
-                continue
-            values = [document.get(column.name) for document in first]
-            if self._digits is not None:
-                examples = [(text, _format(value, self._digits)) for text, value in column.examples]
-                self._rows.columns[at] = column._replace(examples=examples)
-            elif _format(values, 3) != values:
-                note = "to compare its times with each other and with those of the SDKs, pass --datetimes milliseconds"
-                self._rows.columns[at] = column._replace(notes=(*column.notes, note))
+    def __init__(self, rows: RowReader) -> None:
+        self._columns = [column.name for column in rows.columns if _has_timestamps(rows, column)]
+        self._json_texts = rows.texts if isinstance(rows, JsonReader) else None
 
-    def apply(self, chunks: Iterable[RowChunk]) -> Iterator[RowChunk]:
-        """Yield the chunks with their timestamps in the format."""
-        for chunk in chunks:
-            if self._digits is not None:
-                for document in chunk.documents:
-                    for name in document.keys() - self._exempt:
-                        document[name] = _format(document[name], self._digits)
-            yield chunk
+    def attributes(self, document: dict[str, Any]) -> list[str]:
+        """Return the attributes of a row that may have timestamps to encode."""
+        if self._json_texts is None:
+            return self._columns
+        if not applies_to(document) or TIME in document:
+            return []
+        return [name for name in document if name not in self._json_texts and name not in _IDENTIFIERS]
+
+    @staticmethod
+    def encode(document: dict[str, Any], attributes: Iterable[str]) -> None:
+        """Encode the timestamps in these attributes, at any depth."""
+        for name in attributes:
+            if type(value := document.get(name)) in _MAY_HOLD_TIMES:
+                document[name] = _encode(value)
 
 
-def _format(value: Any, digits: int) -> Any:
+def preview_stored(rows: RowReader) -> list[ColumnPreview]:
+    """Return the columns of a file with their examples as they are stored."""
+    first = {column.name: column.examples[0][1] for column in rows.columns if column.examples}
+    timed = TimestampEncoder(rows).attributes(first)
+    return [
+        column._replace(examples=[(text, _encode(value)) for text, value in column.examples])
+        if column.name in timed
+        else column
+        for column in rows.columns
+    ]
+
+
+def _has_timestamps(rows: RowReader, column: ColumnPreview) -> bool:
+    if column.name in _IDENTIFIERS or column.name.startswith(TAG):
+        return False
+    if isinstance(rows, ParquetReader):
+        return "timestamp[" in column.type
+    return isinstance(rows, TableReader) and column.type in ("date", "json")
+
+
+def _encode(value: Any) -> Any:
     if isinstance(value, str):
-        return with_digits(value, digits) or value
+        return encode_timestamp(value) or value
     if is_list(value):
-        return [_format(item, digits) for item in value]
-    return {name: _format(member, digits) for name, member in value.items()} if is_object(value) else value
+        return value if _MAY_HOLD_TIMES.isdisjoint(map(type, value)) else [_encode(item) for item in value]
+    return {name: _encode(member) for name, member in value.items()} if is_object(value) else value

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any, Final
 
-from themis import Rows, ThemisClient, ThemisError, Transaction, TransactionConflict
+from themis import DatabaseTransaction, Rows, ThemisClient, ThemisError, TransactionConflict
 from themis.shell.cursor import WAIT_S, QueryInterrupted, new_query_id, stop_on_interrupt
 from themis.shell.errors import UsageError
 from themis.shell.script import ShellScript
@@ -31,7 +31,7 @@ class ShellTransaction:
 
     def __init__(self, client: ThemisClient) -> None:
         self._client = client
-        self._open: Transaction | ShellScript | None = None
+        self._open: DatabaseTransaction | ShellScript | None = None
         self._query_id = ""
         self._state = ""
 
@@ -64,7 +64,7 @@ class ShellTransaction:
             self.roll_back()
             raise UsageError("Rolled back, because a statement of the transaction had failed. Nothing was written.")
         transaction, self._open = self._open, None
-        assert isinstance(transaction, Transaction), "a script is taken and run instead"
+        assert not isinstance(transaction, ShellScript), "a script is taken and run instead"
         _commit(transaction)
         return "Committed."
 
@@ -92,7 +92,7 @@ class ShellTransaction:
         """Run a statement in the open transaction. Raises UsageError, QueryInterrupted and ThemisError."""
         if self._state == "failed":
             raise UsageError("The transaction has failed and runs no more statements; end it with ROLLBACK.")
-        assert isinstance(self._open, Transaction)
+        assert not isinstance(self._open, ShellScript | None)
         try:
             with stop_on_interrupt(self._client, self._query_id, "Stopped. End the transaction with ROLLBACK."):
                 return self._open.query(text, params)
@@ -103,7 +103,7 @@ class ShellTransaction:
     def roll_back(self) -> bool:
         """Discard the open transaction; returns whether there was one."""
         transaction, self._open = self._open, None
-        if isinstance(transaction, Transaction):
+        if not isinstance(transaction, ShellScript | None):
             with suppress(KeyboardInterrupt):  # a snapshot also expires by itself
                 transaction.__exit__(UsageError)
         return transaction is not None
@@ -120,7 +120,7 @@ class ShellTransaction:
         self._open = client.transaction(read_only=read_only).__enter__()
 
 
-def _commit(transaction: Transaction) -> None:
+def _commit(transaction: DatabaseTransaction) -> None:
     try:
         transaction.__exit__(None)
     except KeyboardInterrupt:

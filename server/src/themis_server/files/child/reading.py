@@ -15,12 +15,13 @@ from themis.files.declared_types import fetch_declared_types
 from themis.files.destination import KeyColumns, prepare_destination
 from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
 from themis.files.formats import open_reader
-from themis.files.loading import ImportCounts, build_batch, load
+from themis.files.loading import ImportCounts, load
 from themis.files.pieces import PieceLoader, encode_batch
 from themis.files.reader import RejectedRow
 from themis.files.records import TypedTableReader
 from themis.files.source import DECOMPRESSION_ERRORS, InputFile
 from themis.files.stored_types import restore_types
+from themis.files.timestamps import preview_stored
 from themis.schema.definitions import CollectionDefinition, set_schema
 from themis_server._generated import models
 from themis_server.files.child import convert
@@ -101,16 +102,15 @@ class _FileLoader:
         self._naming = KeyColumns.resolve(self._rows, or_default(options.key, []), edge)
 
     def preview(self) -> models.ImportPreview:
-        valid, keys, ends = 0, self._naming.key_extractor(self._rows, self._source), self._naming.edge_builder()
-        for piece in self._rows.chunks():
-            batch = build_batch(piece, keys, ends)
+        valid = 0
+        for batch in self._naming.batches(self._rows, self._source):
             valid += len(batch.items)
             for reject in sorted(batch.rejects):
                 self._rejects.add(convert.row_of(reject))
         return models.ImportPreview(
             about=self._rows.description,
             rows=valid + self._rejects.count,
-            columns=[convert.column_of(member) for member in self._rows.columns[:_COLUMNS_MAX]],
+            columns=[convert.column_of(member) for member in preview_stored(self._rows)[:_COLUMNS_MAX]],
             notes=self._notes(),
             faulty=self._rejects.count,
             faulty_rows=self._rejects.first,
@@ -138,8 +138,7 @@ class _FileLoader:
         def reject(row: RejectedRow) -> None:
             self._rejects.add(convert.row_of(row))
 
-        chunks = destination.chunks(rows)
-        extractor, edges = naming.key_extractor(rows, self._source, destination), naming.edge_builder()
+        batches = naming.batches(rows, self._source, destination)
         writer = BatchWriter(
             client,
             destination.model,
@@ -149,11 +148,11 @@ class _FileLoader:
             destination.collection.created_at,
         )
         if stage is None:
-            counts = load(chunks, extractor, edges, writer, None, reject, report, self._source.temporary_file)
+            counts = load(batches, writer, None, reject, report, self._source.temporary_file)
         else:
             ingest = partial(send_piece, self._piece, keys, lambda: ask(IngestPiece()))
             loader = PieceLoader(ingest, writer, reject, report, piece_bytes=PIECE_BYTES)
-            counts = loader.load(encode_batch(build_batch(chunk, extractor, edges)) for chunk in chunks)
+            counts = loader.load(map(encode_batch, batches))
         progress = self._progress(counts, 1.0)
         if counts.stored_nothing() and (counts.rejected or not self._allows_empty):
             return ImportStatus("failed", progress=progress, error="Nothing was stored: all rows were rejected.")
