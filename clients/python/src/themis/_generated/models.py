@@ -6,7 +6,7 @@ Unknown members of an answer are ignored, and its values are not checked: a newe
 from __future__ import annotations
 
 import datetime
-from typing import Any, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 
@@ -609,7 +609,7 @@ class ItemError(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     retryable: bool
     """Whether the item may be retried unchanged."""
 
-    version: int | msgspec.UnsetType | None = msgspec.UNSET
+    version: int | None | msgspec.UnsetType = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
 
     pointer: str | None = None
@@ -4694,7 +4694,7 @@ class PasswordChange(
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return "PasswordChange(password=..., current_password=...)"
+        return f"PasswordChange(password=..., current_password=...)"
 
 
 class AccessTokenCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -5342,10 +5342,10 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     limit: int | None = None
     """The limit that was exceeded; `detail` names it."""
 
-    version: int | msgspec.UnsetType | None = msgspec.UNSET
+    version: int | None | msgspec.UnsetType = msgspec.UNSET
     """With precondition_failed, the current version; null if there is no entity."""
 
-    owner: str | msgspec.UnsetType | None = msgspec.UNSET
+    owner: str | None | msgspec.UnsetType = msgspec.UNSET
     """With wrong_shard, the endpoint to use; null if unknown."""
 
     epoch: int | None = None
