@@ -39,7 +39,7 @@ CREATE INDEX ON t{n} (parent);
 CREATE INDEX ON t{n} (created);
 INSERT INTO t{n} (slug, parent, weight, created, note)
     SELECT 's' || i, 1 + i / 2, i % 7, to_timestamp(1.7e9 + i), md5(i::text) FROM generate_series(1, {rows}) i"""
-_COMMAND: Final = """import resource, sys; from themis.cli import main
+_COMMAND: Final = """import resource, sys; from {module} import main
 status = main(); print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss); sys.exit(status)"""
 
 
@@ -70,8 +70,17 @@ def main(arguments: Sequence[str]) -> int:
 def _copy(url: str, source_pid: int, data: Path, release: PreviousRelease | None = None) -> tuple[float, float]:
     """Measure `themis import` into a new node, both of this tree or of a release."""
     environment = os.environ | ({"PYTHONPATH": str(release.home / "clients/python/src")} if release else {})
+    module = "themis.cli" if release else "themis_cli.main"
     with servers.themis(data, release.program if release else None) as node:
-        command = [sys.executable, "-c", _COMMAND, "import", url, "--url", f"http://{servers.HOST}:{node.port}"]
+        command = [
+            sys.executable,
+            "-c",
+            _COMMAND.format(module=module),
+            "import",
+            url,
+            "--url",
+            f"http://{servers.HOST}:{node.port}",
+        ]
         peak_kib = 0
 
         def copy() -> None:

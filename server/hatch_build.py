@@ -21,7 +21,7 @@ from typing import Any
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 _COMMIT = "src/themis_server/commit.txt"
-_SDK = "src/themis_server/_sdk/themis"
+_SDK = "src/themis_server/_sdk"
 """A copy of themis-python that only the child processes for files have on their path."""
 
 
@@ -36,8 +36,9 @@ class CustomBuildHook(BuildHookInterface):  # type: ignore[type-arg]  # the para
             (self._made / "commit.txt").write_text(f"{commit}\n", encoding="utf-8")
             included[str(self._made / "commit.txt")] = _COMMIT.removeprefix("src/" if self._is_wheel else "")
         if version != "editable" and not Path(self.root, _SDK).exists():  # a source distribution has it already
-            sdk = Path(self.root).parent / "clients" / "python" / "src" / "themis"
-            included[str(sdk)] = _SDK.removeprefix("src/" if self._is_wheel else "")
+            for package in ("themis", "themis_cli"):
+                source = Path(self.root).parent / "clients" / "python" / "src" / package
+                included[str(source)] = f"{_SDK}/{package}".removeprefix("src/" if self._is_wheel else "")
         # `./themis` installs the core apart, which it compiles only when it has changed.
         if self._is_wheel and not (version == "editable" and find_spec("themis_native")):
             core = self._core()

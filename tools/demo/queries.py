@@ -8,7 +8,7 @@ from textwrap import shorten
 from typing import Final, NamedTuple
 
 from themis import AsyncThemisClient
-from themis.shell.layout import Screen, as_table
+from themis_cli.shell.layout import Screen, as_table
 from tools.demo import multi_model
 from tools.progress import seconds
 

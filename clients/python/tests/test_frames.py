@@ -157,7 +157,7 @@ def test_rows_of_any_frame_are_documents() -> None:
         "n": [BIG, None],
         "at": [datetime(2026, 2, 28, 12, tzinfo=UTC), None],
     }
-    wanted = [{"_key": "a", "n": BIG, "at": "2026-02-28T12:00:00Z"}, {"_key": "b"}]
+    wanted = [{"_key": "a", "n": BIG, "at": columns["at"][0]}, {"_key": "b"}]
     assert list(documents(pa.table(columns))) == wanted
     assert list(documents(pl.DataFrame(columns))) == wanted
     frame = pd.DataFrame(columns | {"n": pd.array([BIG, None], "Int64")})
@@ -171,7 +171,7 @@ def test_frames_of_queries_can_be_written_again() -> None:
     assert [row["mixed"] for row in documents(to_arrow(ROWS))] == [1, "1", {"n": [BIG, None]}]
 
 
-def test_values_of_pandas_become_those_of_json() -> None:
+def test_values_of_pandas_become_those_of_python() -> None:
     frame = pd.DataFrame({
         "time": [pd.Timestamp("2026-02-28T12:00"), pd.NaT],
         "vector": [np.array([1.0, 0.5]), np.array([np.nan])],
@@ -180,7 +180,7 @@ def test_values_of_pandas_become_those_of_json() -> None:
         "kind": pd.Categorical(["x", None]),
     })  # fmt: skip
     assert list(documents(frame[frame["small"] > 0])) == [
-        {"time": "2026-02-28T12:00:00", "vector": [1.0, 0.5], "small": 1, "price": 19.9, "kind": "x"},
+        {"time": datetime(2026, 2, 28, 12), "vector": [1.0, 0.5], "small": 1, "price": Decimal("19.90"), "kind": "x"},
         {"vector": [None], "small": 2, "price": 20},
     ]
 
@@ -192,11 +192,9 @@ def test_booleans_among_fractions_stay_booleans() -> None:
 
 def test_pairs_in_a_frame_stay_pairs() -> None:
     frame = pd.DataFrame({"n": [1], "way": [[(1, 2), (1, 3)]]})
-    assert list(documents(frame)) == [{"n": 1, "way": [[1, 2], [1, 3]]}]
+    assert list(documents(frame)) == [{"n": 1, "way": [(1, 2), (1, 3)]}]
 
 
-def test_a_decimal_that_is_rounded_is_warned_of() -> None:
-    with pytest.warns(UserWarning, match="price: 0.12345678901234567890 is rounded"):
-        assert list(documents(pa.table({"price": [Decimal("0.12345678901234567890")]}))) == [
-            {"price": 0.12345678901234568}
-        ]
+def test_a_decimal_keeps_its_digits() -> None:
+    price = Decimal("0.12345678901234567890")
+    assert list(documents(pa.table({"price": [price]}))) == [{"price": price}]

@@ -15,7 +15,7 @@ import pytest
 
 import themis
 from themis import BadRequest, Database, DuplicateKey, PutManyError, SchemaViolation
-from themis.cli import main
+from themis_cli.main import main
 
 Rows = list[dict[str, Any]]
 GENERATED = {
@@ -135,7 +135,7 @@ def test_an_import_says_that_rows_without_their_key_get_new_ones(db: Database, t
 def test_an_import_of_rows_without_their_key_does_not_resume(db: Database, tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-    monkeypatch.setattr("themis.files.checkpoint.Checkpoint.delete", lambda checkpoint: checkpoint.flush())
+    monkeypatch.setattr("themis_cli.files.checkpoint.Checkpoint.delete", lambda checkpoint: checkpoint.flush())
     create(db, ["id"])
     import_file(db, [{"n": 1}, {"n": 2}])
 

@@ -15,7 +15,7 @@ from mcp import Client
 from mcp.client.stdio import StdioServerParameters, stdio_client
 
 from themis import ThemisClient
-from themis.assistants.truncation import RESULT_CHARS_MAX, truncate_rows
+from themis_cli.assistants.truncation import RESULT_CHARS_MAX, truncate_rows
 
 pytestmark = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
@@ -28,7 +28,7 @@ CHANGES = (
     "/* only reads */ LET x = (FOR u IN users UPDATE u WITH {age: 1} IN @@where RETURN 1) RETURN x",
     "FOR u IN users FILTER false REPLACE u WITH {} IN users",
 )
-THEMIS = "import sys; from themis.cli import main; sys.exit(main())"
+THEMIS = "import sys; from themis_cli.main import main; sys.exit(main())"
 
 
 class Assistant:

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from themis.shell.history import HistoryFile
-from themis.shell.layout import Screen, as_documents, as_table
-from themis.shell.statements import is_complete, split
-from themis.shell.text import escape_controls, truncate, width
-from themis.shell.writers import WRITERS
+from themis_cli.shell.history import HistoryFile
+from themis_cli.shell.layout import Screen, as_documents, as_table
+from themis_cli.shell.statements import is_complete, split
+from themis_cli.shell.writers import WRITERS
+from themis_cli.terminal.text import escape_controls, truncate, width
 
 
 @pytest.mark.parametrize(

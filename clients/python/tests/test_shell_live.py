@@ -24,7 +24,7 @@ pytestmark = [
     pytest.mark.skipif(importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"),
 ]
 
-THEMIS = [sys.executable, "-c", "import sys; from themis.cli import main; sys.exit(main())"]
+THEMIS = [sys.executable, "-c", "import sys; from themis_cli.main import main; sys.exit(main())"]
 PROMPT = r"shop> ?$"
 UP = "\x1b[A"
 ENDLESS = "FOR i IN 1..1000000 FOR j IN 1..1000000 FILTER i + j < 0 RETURN i"

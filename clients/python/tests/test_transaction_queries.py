@@ -21,9 +21,9 @@ from themis import (
 )
 from themis._generated.models import TransactionHandle
 from themis.flow import Flow
-from themis.shell import batch
-from themis.shell.interactive import run_repl
-from themis.shell.session import Session
+from themis_cli.shell import batch
+from themis_cli.shell.interactive import run_repl
+from themis_cli.shell.session import Session
 
 pytestmark = pytest.mark.medium
 

@@ -14,7 +14,11 @@ from unittest.mock import patch
 Symbol = dict[str, Any]
 
 _MODULES = ("themis", "themis.frames", "themis.otel", "themis.testing", "themis.transport")
-_COMMANDS = {"themis": "themis.cli", "themis-admin": "themis_server.cli.admin", "themis-server": "themis_server.cli"}
+_COMMANDS = {
+    "themis": "themis_cli.main",
+    "themis-admin": "themis_server.cli.admin",
+    "themis-server": "themis_server.cli",
+}
 _MADE_BY_THE_SDK = re.compile(r"(Async)?(CollectionHandle|Transaction|TransactionCollection)")
 """Their constructors take internal objects, so no program can call them."""
 _PROTOCOL_METHOD = re.compile(r"__(a?(enter|exit|iter|next)|await|bool|call|contains|getitem|len)__")

@@ -21,9 +21,9 @@ from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, k
 from server.tests.cluster.harness import Cluster, until
 from server.tests.schema_changes import change, checked_state, commit, ended, fill, load, rows_of, start, table
 from themis import ApiError, ForeignKeyViolation, NotFound, RetryPolicy, ThemisClient, UniqueViolation
-from themis.cli import main
-from themis.databases import transfer
-from themis.files import pieces
+from themis_cli.databases import transfer
+from themis_cli.files import pieces
+from themis_cli.main import main
 from tools import previous
 from tools.cluster import forming
 from tools.cluster.state import NodeState

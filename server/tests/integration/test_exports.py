@@ -16,7 +16,7 @@ from server.tests.rawhttp import RawConnection, exchange, request
 from server.tests.uploads import ended, sent
 from themis import NotFound, QueryError, ThemisClient, TooManyRequests
 from themis._generated.models import ExportFormat
-from themis.files.writers import WRITERS, WriteOptions
+from themis_cli.files.writers import WRITERS, WriteOptions
 
 ENDLESS = "FOR i IN 1..1000000000 RETURN {i, text: REPEAT('x', 1000)}"
 FORMATS = pytest.mark.parametrize("form", ["json", "ndjson", "csv"])

@@ -14,7 +14,7 @@ from server.tests.schema_changes import change, commit, contents, ended, fill, l
 from server.tests.uploads import ended as import_ended
 from server.tests.uploads import sent
 from themis import RetryPolicy, ThemisClient, ThemisError
-from themis.files.pieces import load_entities
+from themis_cli.files.pieces import load_entities
 from themis_server.cli.admin import main
 
 _numbers = itertools.count()

@@ -24,7 +24,7 @@ import pytest
 from server.tests.process import Fleet
 from server.tests.uploads import ended, sent
 from themis import ThemisClient
-from themis.files.writers import WRITERS, WriteOptions
+from themis_cli.files.writers import WRITERS, WriteOptions
 from tools import rocks, scratch_node, sdks, tree
 from tools.package import recipes
 from tools.package.tests.installing import (
@@ -101,7 +101,7 @@ def test_themis_python_holds_what_is_used_and_its_source_distribution_what_is_re
     with zipfile.ZipFile(the("themis_python-*.whl")) as wheel:
         folders = {name.partition("/")[0] for name in wheel.namelist()}
         assert "themis/py.typed" in wheel.namelist()
-    assert len(folders) == 2, folders  # the package, and what it says of itself
+    assert {name for name in folders if not name.endswith(".dist-info")} == {"themis", "themis_cli"}
     with tarfile.open(the("themis_python-*.tar.gz")) as source:
         names = {name.partition("/")[2] for name in source.getnames()}
     assert {"README.md", "CHANGELOG.md", "src/themis/client.py", "samples/first_steps.py"} <= names

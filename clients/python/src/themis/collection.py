@@ -313,7 +313,7 @@ class AsyncCollectionHandle(AsyncCollectionMethods[DocumentT], AsyncFilterMethod
 def items_of(documents: Documents, formats: ValueFormats) -> Iterator[Any]:
     """The input of `put_many` as documents and (key, document) tuples."""
     if isinstance(documents, Frame):
-        return frame_documents.documents(documents, digits=formats.fraction_digits, lossless=formats.lossless)
+        return frame_documents.documents(documents)
     source: Any = documents
     return iter(source.items() if isinstance(documents, Mapping) else source)
 

@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-import warnings
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
-from functools import partial
-from typing import Any, Final, Protocol, runtime_checkable
+from decimal import Decimal
+from typing import Any, Final, Protocol, cast, runtime_checkable
+
+import msgspec
 
 from themis.arrays import as_builtin
+from themis.arrow_documents import batch_to_documents
 from themis.errors import EncodingError
-from themis.files.arrow import ConversionCallback, batch_to_documents, to_json_value
-from themis.files.reader import CHUNK_ROWS, is_list, is_object
 from themis.frames import load
 from themis.precise_times import plus_nanoseconds
 
 __all__ = ["Frame", "documents"]
 
 _NANOSECONDS: Final = {"s": 10**9, "ms": 10**6, "us": 1000, "ns": 1}
+_CHUNK_ROWS: Final = 1000
+_decode: Final = msgspec.json.Decoder(float_hook=Decimal).decode
 
 
 @runtime_checkable
@@ -29,33 +31,17 @@ class Frame(Protocol):
         ...
 
 
-def documents(frame: Frame, *, digits: int | None = None, lossless: bool = False) -> Iterator[dict[str, Any]]:
-    """Yield the rows of a frame; `digits` and `lossless` are those of the client's `ValueFormats`.
-
-    With `lossless`, values are left to the client's encoder, and EncodingError is raised for one that Python lacks.
-    Otherwise it warns once for each kind of value that JSON cannot represent exactly.
-    """
-    reported: set[str] = set()
-
-    def report(kind: str, message: str) -> None:
-        if kind not in reported:
-            reported.add(kind)
-            warnings.warn(message, stacklevel=1)
-
-    read = _from_pandas if type(frame).__module__.partition(".")[0] == "pandas" else _from_arrow
-    return read(frame, report, digits, lossless)
+def documents(frame: Frame) -> Iterator[dict[str, Any]]:
+    """Yield the rows of a frame. Raises EncodingError for a value that Python's types cannot hold."""
+    return _from_pandas(frame) if type(frame).__module__.partition(".")[0] == "pandas" else _from_arrow(frame)
 
 
-def _from_arrow(
-    frame: Frame, report: ConversionCallback, digits: int | None, lossless: bool
-) -> Iterator[dict[str, Any]]:
+def _from_arrow(frame: Frame) -> Iterator[dict[str, Any]]:
     pyarrow = load("pyarrow")
-    reader = pyarrow.RecordBatchReader.from_stream(frame)
-    scalars = partial(_python_values, pyarrow) if lossless else None
-    for batch in reader:
-        for start in range(0, batch.num_rows, CHUNK_ROWS):
+    for batch in pyarrow.RecordBatchReader.from_stream(frame):
+        for start in range(0, batch.num_rows, _CHUNK_ROWS):
             yield from batch_to_documents(
-                pyarrow, batch.slice(start, CHUNK_ROWS), report, digits=digits, scalars=scalars
+                pyarrow, batch.slice(start, _CHUNK_ROWS), lambda _, array: _python_values(pyarrow, array), _decode
             )
 
 
@@ -83,9 +69,7 @@ def _python_values(pyarrow: Any, array: Any) -> list[Any]:
         raise EncodingError(f"a column of the type {kind} cannot be encoded: {error}") from error
 
 
-def _from_pandas(
-    frame: Any, report: ConversionCallback, digits: int | None, lossless: bool
-) -> Iterator[dict[str, Any]]:
+def _from_pandas(frame: Any) -> Iterator[dict[str, Any]]:
     """Convert directly rather than through Arrow, which rejects mixed-type columns."""
     na = load("pandas").NA
     if any(name is not None for name in frame.index.names):
@@ -96,18 +80,13 @@ def _from_pandas(
         return value is None or value is na or (isinstance(value, float | datetime) and value != value)
 
     def convert(value: Any) -> Any:
-        """Convert a value, leaving fixed-width datetimes to the client's encoder."""
-        if digits is None:
-            return to_json_value(value, report)
-        value = as_builtin(value, keep_nanoseconds=lossless or digits > 6)
-        if is_object(value):
-            return {name: convert(member) for name, member in value.items()}
-        if is_list(value):
-            return [convert(member) for member in value]
-        if lossless:
-            return None if is_missing(value) else value
-        return value if isinstance(value, datetime) else to_json_value(value, report)
+        value = as_builtin(value, keep_nanoseconds=True)
+        if isinstance(value, dict):
+            return {name: convert(member) for name, member in cast("dict[str, Any]", value).items()}
+        if isinstance(value, list):
+            return [convert(member) for member in cast("list[Any]", value)]
+        return None if is_missing(value) else value
 
-    for start in range(0, len(frame), CHUNK_ROWS):
-        for row in frame.iloc[start : start + CHUNK_ROWS].to_dict("records"):
+    for start in range(0, len(frame), _CHUNK_ROWS):
+        for row in frame.iloc[start : start + _CHUNK_ROWS].to_dict("records"):
             yield {str(name): convert(value) for name, value in row.items() if not is_missing(value)}

@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, ca
 
 import msgspec
 
+from themis.arrow_fields import JSON, metadata_of
 from themis.core import Core
 from themis.errors import EncodingError, ThemisError
-from themis.files.column_types import JSON, metadata_of
 from themis.flow import Flow
 from themis.queries import ROWS_MAX, full_result_reader
 from themis.query_result import QueryWarning, warnings_of

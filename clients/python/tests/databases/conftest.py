@@ -17,8 +17,8 @@ import pytest
 from benchmarks.peers import postgres
 from benchmarks.peers.peer import PeerMissingError
 from themis import ThemisClient
-from themis.cli import main
 from themis.errors import api_error
+from themis_cli.main import main
 from tools import scratch_node
 
 Copy = Callable[..., str]

@@ -20,7 +20,7 @@ from clients.python.tests.databases.conftest import Copy
 from clients.python.tests.databases.differential import ColumnType, Comparison, Constrained, Source, Tally
 from clients.python.tests.databases.differential_sources import MongoSource, SqlSource
 from server.tests import mongodb
-from themis.databases import relational, sqlite
+from themis_cli.databases import relational, sqlite
 from tools import matrices
 
 pytestmark = pytest.mark.filterwarnings("ignore::themis.QueryWarning")

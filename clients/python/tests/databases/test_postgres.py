@@ -16,7 +16,7 @@ from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from clients.python.tests.databases.key_questions import TABLES, excess_reads
 from clients.python.tests.databases.postgres_values import AS_TEXT, CONVERTED, USER_TYPES
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
-from themis.databases.target import Target
+from themis_cli.databases.target import Target
 
 Source = psycopg.Connection[Any]
 

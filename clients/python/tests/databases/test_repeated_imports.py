@@ -13,7 +13,7 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, stored
 from themis import ThemisClient, ThemisError
-from themis.files import stored_types
+from themis_cli.files import stored_types
 
 HEADER = "id,zip,gone,sure,size,day,at\n"
 FIRST = "1,10115,f,true,,31.01.2024,2024-03-01 10:00:00\n2,80331,f,false,1.50,30.01.2024,2024-03-01 11:00:00\n"

@@ -18,12 +18,12 @@ import pytest
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from clients.python.tests.databases.key_questions import TABLES, excess_reads
 from themis import ForeignKeyViolation, SchemaViolation, ThemisClient, UniqueViolation
-from themis.cli import main
-from themis.databases.digest import stored_digest
-from themis.databases.sql_expressions import Operand, Translator, UntranslatableError
-from themis.databases.urls import SourceUrl
-from themis.files.batch_writer import BatchWriter
-from themis.files.errors import FileError
+from themis_cli.databases.digest import stored_digest
+from themis_cli.databases.sql_expressions import Operand, Translator, UntranslatableError
+from themis_cli.databases.urls import SourceUrl
+from themis_cli.files.batch_writer import BatchWriter
+from themis_cli.files.errors import FileError
+from themis_cli.main import main
 
 CYCLE = """CREATE TABLE a (id INTEGER PRIMARY KEY, b INT REFERENCES b); INSERT INTO a VALUES (1, 1);
     CREATE TABLE b (id INTEGER PRIMARY KEY, a INT REFERENCES a); INSERT INTO b VALUES (1, 1)"""

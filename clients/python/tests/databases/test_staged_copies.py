@@ -12,13 +12,13 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, requests_of, stored
 from themis import ForeignKeyViolation, ThemisClient, UniqueViolation
-from themis.databases import target
-from themis.databases.target import Target
-from themis.databases.transfer import Transfer
 from themis.errors import api_error
-from themis.files import pieces
-from themis.files.batch_writer import BatchWriter
-from themis.schema import staged_change
+from themis_cli.databases import target
+from themis_cli.databases.target import Target
+from themis_cli.databases.transfer import Transfer
+from themis_cli.files import pieces
+from themis_cli.files.batch_writer import BatchWriter
+from themis_cli.schema import staged_change
 
 NUMBERS = "WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < {})"
 

@@ -14,9 +14,9 @@ import pytest
 from clients.python.tests.databases.conftest import Copy, names, requests_of
 from themis import ThemisClient
 from themis.errors import api_error
-from themis.files import file_load, pieces, staged_import
-from themis.files.staged_import import StagedImport
-from themis.schema import staged_change
+from themis_cli.files import file_load, pieces, staged_import
+from themis_cli.files.staged_import import StagedImport
+from themis_cli.schema import staged_change
 
 ROWS = [json.dumps({"id": f"k{n}", "text": f"{n:0900}"}) for n in range(3000)]
 ODD = [

@@ -10,10 +10,10 @@ import pytest
 
 from clients.python.tests.files.test_round_trip_live import FORMATS, Themis, db, pytestmark, themis
 from themis import ForeignKeyDefinition, PutManyError, ThemisClient
-from themis.files import deferred_rows, reader
-from themis.files.batch_writer import BatchWriter
-from themis.files.definition import set_foreign_keys
-from themis.files.errors import FileError
+from themis_cli.files import deferred_rows, reader
+from themis_cli.files.batch_writer import BatchWriter
+from themis_cli.files.definition import set_foreign_keys
+from themis_cli.files.errors import FileError
 
 __all__ = ["db", "pytestmark", "themis"]
 
@@ -23,7 +23,7 @@ Rows = list[dict[str, Any]]
 @pytest.fixture(autouse=True)
 def small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(reader.batched, "__defaults__", (7,))
-    monkeypatch.setattr("themis.files.json_values.CHUNK_ROWS", 7)
+    monkeypatch.setattr("themis_cli.files.json_values.CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "_TRANSACTION_ROWS", 12)
     monkeypatch.setattr("themis.put_many._ITEMS", 7)
@@ -161,7 +161,7 @@ def test_deferred_foreign_keys_admit_any_cycle_and_outlast_a_failure(themis: The
         set_foreign_keys(client, name, keys)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("themis.files.deferred_keys.set_foreign_keys", remove_only)
+        patch.setattr("themis_cli.files.deferred_keys.set_foreign_keys", remove_only)
         load(themis, ring("a", 30), "--defer-foreign-keys", status=1)
     assert load(themis, ring("a", 30), "--defer-foreign-keys") == []
     assert by_key(db.collection("t")) == by_key(ring("a", 30))

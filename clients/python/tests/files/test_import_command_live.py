@@ -16,15 +16,15 @@ import pytest
 
 from clients.python.tests.terminal import Terminal
 from themis import ForeignKeyDefinition, ForeignKeyViolation, SchemaViolation, ThemisClient
-from themis.files.batch_writer import BatchWriter
-from themis.files.constraints import Constraints
-from themis.files.errors import FileError
+from themis_cli.files.batch_writer import BatchWriter
+from themis_cli.files.constraints import Constraints
+from themis_cli.files.errors import FileError
 
 pytestmark = pytest.mark.skipif(
     importlib.util.find_spec("themis_server") is None, reason="themis-server is not installed"
 )
 
-THEMIS = [sys.executable, "-c", "import sys; from themis.cli import main; sys.exit(main())"]
+THEMIS = [sys.executable, "-c", "import sys; from themis_cli.main import main; sys.exit(main())"]
 USERS = "email,name,age\nann@x.org,Ann,31\nbob@x.org,Bob,24\n"
 
 Run = Callable[..., subprocess.CompletedProcess[str]]

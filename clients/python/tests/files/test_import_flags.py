@@ -6,7 +6,7 @@ import argparse
 
 import pytest
 
-from themis.files.import_command import add_flags
+from themis_cli.import_command import add_flags
 
 
 @pytest.mark.parametrize(("first", "warns"), [([], False), (["-c", "lines"], False), (["-c", "orders"], True)])

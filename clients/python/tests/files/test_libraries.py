@@ -20,10 +20,10 @@ import pytest
 
 from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, CsvStyle, Rows, cells, documents
 from clients.python.tests.files.test_resaved import read, refuse
-from themis.files.arangodump import DumpReader, read_dump_collections
-from themis.files.errors import AmbiguousInputError, FileError
-from themis.files.import_options import ImportOptions
-from themis.files.source import InputFile
+from themis_cli.files.arangodump import DumpReader, read_dump_collections
+from themis_cli.files.errors import AmbiguousInputError, FileError
+from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.source import InputFile
 
 # Not all of them have types.
 openpyxl, pyarrow, parquet, zstandard = map(import_module, ("openpyxl", "pyarrow", "pyarrow.parquet", "zstandard"))
@@ -263,7 +263,7 @@ def test_a_missing_library_is_named_with_its_command(content: bytes, extra: str,
         book({"a": [["a"], [1]]}, tmp_path / "a.xlsx").rename(path)
     code = (
         "import sys; sys.modules.update(dict.fromkeys(['openpyxl', 'pyarrow', 'zstandard']))\n"
-        "from themis.cli import main; sys.exit(main(['import', sys.argv[1], '-c', 'x']))"
+        "from themis_cli.main import main; sys.exit(main(['import', sys.argv[1], '-c', 'x']))"
     )
     done = subprocess.run([sys.executable, "-c", code, path], capture_output=True, text=True, check=False)
     assert done.returncode == 1

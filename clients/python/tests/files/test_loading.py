@@ -8,14 +8,14 @@ from typing import Any, cast
 
 import pytest
 
-from themis.files.batch_writer import BatchOutcome, BatchWriter
-from themis.files.checkpoint import Checkpoint
-from themis.files.constraints import Constraints
-from themis.files.keys import KeyExtractor
-from themis.files.loading import ImportCounts, build_batch, load
-from themis.files.reader import RejectedRow, RowChunk
-from themis.files.records import TypedTableReader
-from themis.files.timestamps import TimestampEncoder
+from themis_cli.files.batch_writer import BatchOutcome, BatchWriter
+from themis_cli.files.checkpoint import Checkpoint
+from themis_cli.files.constraints import Constraints
+from themis_cli.files.keys import KeyExtractor
+from themis_cli.files.loading import ImportCounts, build_batch, load
+from themis_cli.files.reader import RejectedRow, RowChunk
+from themis_cli.files.records import TypedTableReader
+from themis_cli.files.timestamps import TimestampEncoder
 
 
 class FakeWriter:

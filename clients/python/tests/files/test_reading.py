@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 
 from clients.python.tests.files.test_resaved import read, refuse
-from themis.files import dates, numbers
-from themis.files.errors import AmbiguousInputError, FileError
-from themis.files.formats import open_reader
-from themis.files.import_options import ImportOptions
-from themis.files.source import InputFile
+from themis_cli.files import dates, numbers
+from themis_cli.files.errors import AmbiguousInputError, FileError
+from themis_cli.files.formats import open_reader
+from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.source import InputFile
 
 
 @pytest.fixture

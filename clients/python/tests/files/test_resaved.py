@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, PROGRAMS, cells, documents, saved
-from themis.files.errors import AmbiguityResolver, AmbiguousInputError, Choice
-from themis.files.formats import open_reader
-from themis.files.import_options import ImportOptions
-from themis.files.source import InputFile
+from themis_cli.files.errors import AmbiguityResolver, AmbiguousInputError, Choice
+from themis_cli.files.formats import open_reader
+from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.source import InputFile
 
 pytestmark = pytest.mark.medium
 

@@ -15,8 +15,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from clients.python.tests.files.test_resaved import read
-from themis.files.import_options import ImportOptions
-from themis.files.writers import WRITERS, WriteOptions
+from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.writers import WRITERS, WriteOptions
 from tools.matrices import is_sampled
 
 openpyxl, parquet = map(import_module, ("openpyxl", "pyarrow.parquet"))

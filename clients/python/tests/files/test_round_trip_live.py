@@ -16,9 +16,9 @@ from hypothesis import strategies as st
 
 from clients.python.tests.files.test_round_trip import FLOATS, TEXTS, comparable
 from themis import ThemisClient
-from themis.cli import main
-from themis.files import series
-from themis.files.writers import WRITERS
+from themis_cli.files import series
+from themis_cli.files.writers import WRITERS
+from themis_cli.main import main
 from tools.matrices import is_sampled
 
 pytestmark = pytest.mark.skipif(

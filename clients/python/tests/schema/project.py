@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from themis import NotFound, ThemisClient
-from themis.cli import main
+from themis_cli.main import main
 
 
 class Project:

@@ -10,7 +10,7 @@ import pytest
 from clients.python.tests.schema.project import Project, project, server
 from themis import ThemisError
 from themis._generated.models import CollectionChange, SchemaChange
-from themis.schema.atomic import label_of
+from themis_cli.schema.atomic import label_of
 
 __all__ = ["project", "server"]
 

@@ -13,8 +13,8 @@ import pytest
 from clients.python.tests.schema.project import Project, project, server, until
 from clients.python.tests.schema.random_schemas import assert_matches, random_files
 from themis import EdgeDefinition, ForeignKeyDefinition
-from themis.schema.file_format import SchemaFile
-from themis.schema.file_plan import FilePlan
+from themis_cli.schema.file_format import SchemaFile
+from themis_cli.schema.file_plan import FilePlan
 from tools.matrices import is_sampled, seeds
 
 __all__ = ["project", "server"]

@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from themis.schema import validation
-from themis.schema.definitions import CollectionDefinition, IndexDefinition, NamespaceDefinition
+from themis_cli.schema import validation
+from themis_cli.schema.definitions import CollectionDefinition, IndexDefinition, NamespaceDefinition
 
 
 @pytest.mark.parametrize("wait", [validation.wait_for_validation, validation.wait_for_unique_indexes])

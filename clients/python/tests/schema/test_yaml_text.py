@@ -10,7 +10,7 @@ import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from themis.schema.yaml_text import YamlDocument, format_yaml
+from themis_cli.schema.yaml_text import YamlDocument, format_yaml
 
 pytestmark = pytest.mark.medium
 

@@ -33,7 +33,11 @@ AS_USER = ("setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups")
 CURRENT, PREVIOUS = __version__, previous.known().version
 _PYTHON = Path(sys.executable).resolve()
 _PACKAGES = Path(sysconfig.get_path("purelib")).relative_to(sys.prefix)
-_PROGRAMS = {"themis-server": "themis_server.cli", "themis-admin": "themis_server.cli.admin", "themis": "themis.cli"}
+_PROGRAMS = {
+    "themis-server": "themis_server.cli",
+    "themis-admin": "themis_server.cli.admin",
+    "themis": "themis_cli.main",
+}
 _HOSTS_BYTES = 2048
 _SETUP = """
 read pid _ < /proc/self/stat

@@ -12,7 +12,7 @@ import pytest
 from clients.python.tests.databases.key_questions import TABLES, declare_tables, excess_reads
 from server.tests.cluster.harness import Cluster
 from themis import ForeignKeyViolation, ThemisClient
-from themis.cli import main
+from themis_cli.main import main
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from server.tests.access_client import Caller, outcome, urn
 from server.tests.integration.access.tenants import DOCS, MARKER, Tenants, running_query
 from server.tests.process import wait_for
 from themis import ThemisClient, ThemisError
-from themis.assistants.backend import ToolBackend
+from themis_cli.assistants.backend import ToolBackend
 
 _VARYING = re.compile(r'shop|void|"(request_id|query_id|execution_time_s|memory_bytes_max|_rev)":[^,}]*')
 _HEAVY = "LET n = SUM(FOR i IN 1..100000 RETURN i * i) "

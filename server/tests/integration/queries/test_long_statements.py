@@ -12,8 +12,8 @@ import themis
 from server.tests.integration.queries.asking import ENDLESS, NAMESPACE, Asking
 from server.tests.process import Fleet, wait_for
 from themis.options import DefaultTimeout
-from themis.shell.dot_commands import execute_command
-from themis.shell.session import Session
+from themis_cli.shell.dot_commands import execute_command
+from themis_cli.shell.session import Session
 
 
 def _connect(shop: Asking, **options: Any) -> themis.ThemisClient:

@@ -17,7 +17,7 @@ from typing import IO
 import pytest
 
 from server.tests.encryption import files_below
-from themis.files.writers import WRITERS, WriteOptions
+from themis_cli.files.writers import WRITERS, WriteOptions
 from themis_server._generated.models import ImportSettings, RejectedRow
 from themis_server.admin.encryption.inventory import take_inventory
 from themis_server.errors import ThemisServerError

@@ -9,8 +9,8 @@ from typing import Any
 
 import msgspec
 
-from themis.files import exact_json
-from themis.files.writers import WRITERS, WriteOptions
+from themis_cli import exact_json
+from themis_cli.files.writers import WRITERS, WriteOptions
 from themis_server.files.child.encrypted import temporary_file
 from themis_server.files.child.listing import list_rows
 from themis_server.files.child.reading import read

@@ -1,4 +1,4 @@
-"""Converts between the HTTP API's import models and the types of `themis.files`."""
+"""Converts between the HTTP API's import models and the types of `themis_cli.files`."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.files.errors import Ambiguity, Choice, MalformedRowsError
-from themis.files.import_options import ImportOptions, parse_type_option
-from themis.files.reader import ColumnPreview, RejectedRow
+from themis_cli.files.errors import Ambiguity, Choice, MalformedRowsError
+from themis_cli.files.import_options import ImportOptions, parse_type_option
+from themis_cli.files.reader import ColumnPreview, RejectedRow
 from themis_server._generated import models
 from themis_server.files.messages import or_default
 

@@ -1,4 +1,4 @@
-"""The files of a child on an encrypted node, in the shapes that `themis.files` expects."""
+"""The files of a child on an encrypted node, in the shapes that `themis_cli.files` expects."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO, Final
 
-from themis.files.source import InputFile
+from themis_cli.files.source import InputFile
 from themis_server.security.data_files import open_file
 from themis_server.security.data_keys import KEY_BYTES, DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, cipher_at

@@ -6,8 +6,8 @@ import socket
 from typing import BinaryIO, Final
 
 from themis import ThemisClient, ThemisError
-from themis.files import exact_json
-from themis.files.collection_rows import read_collection_rows
+from themis_cli import exact_json
+from themis_cli.files.collection_rows import read_collection_rows
 from themis_server.files.child.transport import SocketPairTransport
 from themis_server.files.messages import ListRows, RowBlockHeader
 

@@ -10,19 +10,19 @@ from pathlib import Path
 from typing import Any, Final, NoReturn
 
 from themis import ApiError, ThemisClient, ThemisError
-from themis.files.batch_writer import BatchWriter, DuplicatePolicy
-from themis.files.declared_types import fetch_declared_types
-from themis.files.destination import KeyColumns, prepare_destination
-from themis.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
-from themis.files.formats import open_reader
-from themis.files.loading import ImportCounts, load
-from themis.files.pieces import PieceLoader, encode_batch
-from themis.files.reader import RejectedRow
-from themis.files.records import TypedTableReader
-from themis.files.source import DECOMPRESSION_ERRORS, InputFile
-from themis.files.stored_types import restore_types
-from themis.files.timestamps import preview_stored
-from themis.schema.definitions import CollectionDefinition, set_schema
+from themis_cli.files.batch_writer import BatchWriter, DuplicatePolicy
+from themis_cli.files.declared_types import fetch_declared_types
+from themis_cli.files.destination import KeyColumns, prepare_destination
+from themis_cli.files.errors import AmbiguousInputError, FileError, MalformedRowsError, NoRowsError
+from themis_cli.files.formats import open_reader
+from themis_cli.files.loading import ImportCounts, load
+from themis_cli.files.pieces import PieceLoader, encode_batch
+from themis_cli.files.reader import RejectedRow
+from themis_cli.files.records import TypedTableReader
+from themis_cli.files.source import DECOMPRESSION_ERRORS, InputFile
+from themis_cli.files.stored_types import restore_types
+from themis_cli.files.timestamps import preview_stored
+from themis_cli.schema.definitions import CollectionDefinition, set_schema
 from themis_server._generated import models
 from themis_server.files.child import convert
 from themis_server.files.child.encrypted import EncryptedUpload

@@ -1,0 +1,46 @@
+"""The pass over a PostgreSQL table before its copy: counts the rows, and looks for values that need special care."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from themis_cli.databases.differences import Difference
+from themis_cli.databases.postgres_types import ValueType
+from themis_cli.databases.relational import quote
+
+__all__ = ["scan_statement"]
+
+
+def scan_statement(table: str, types: Mapping[str, ValueType]) -> tuple[str, list[tuple[str, Difference]]]:
+    """Return a query for the count and an array of flags, and the column and the finding that each flag stands for."""
+    tests = {(name, found): sql for name, type_ in types.items() for found, sql in _tests(quote(name), type_)}
+    flags = ", ".join(f"bool_or({sql})" for sql in tests.values())
+    return f"SELECT count(*) AS total, ARRAY[{flags}]::boolean[] AS found FROM {table}", list(tests)
+
+
+def _tests(column: str, type_: ValueType) -> Iterator[tuple[Difference, str]]:
+    if type_.name in ("date", "timestamp", "timestamptz"):
+        is_far = f"({column} < '0001-01-01' OR {column} >= '10000-01-01')"
+        yield Difference.FAR_YEARS, f"{is_far} AND isfinite({column})"
+    if type_.name in ("timestamp", "timestamptz"):
+        yield Difference.MICROSECONDS, f"{column} <> date_trunc('milliseconds', {column})"
+    elif type_.has_timestamps:
+        yield Difference.MICROSECONDS, f"{column}::text ~ ':[0-9][0-9][.][0-9]{{4}}'"
+    if type_.has_intervals:
+        yield Difference.DURATION_TEXT, f"{column}::text ~ 'P-?[0-9]+[YM]|infinity'"
+    if type_.name == "interval":
+        yield Difference.DIGITS, f"CASE WHEN isfinite({column}) THEN {_is_long(f'extract(epoch FROM {column})')} END"
+    if type_.name in ("numeric", "money"):
+        yield Difference.DIGITS, _is_long(column)
+    # PostgreSQL sorts NaN above infinity.
+    if type_.name == "numeric":
+        yield Difference.NOT_FINITE, f"{column} <> 0 AND abs({column}) NOT BETWEEN 5e-324 AND 1.7976931348623157e308"
+    elif type_.name in ("float4", "float8"):
+        yield Difference.NOT_FINITE, f"abs({column}) >= 'Infinity'"
+
+
+def _is_long(number: str) -> str:
+    """The condition that a number has more than 15 significant digits, and is not written as an exact integer."""
+    text = f"{number}::numeric::text"
+    digits = f"length(btrim(translate({text}, '-.', ''), '0'))"
+    return f"length({text}) > 15 AND {text} !~ '^-?[0-9]{{1,18}}$' AND {digits} > 15"

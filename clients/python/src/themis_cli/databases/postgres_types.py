@@ -1,0 +1,227 @@
+"""Maps PostgreSQL's types to JSON.
+
+PostgreSQL's `to_json` does most of the work. What it writes differently from the SDKs is converted here, at any depth
+of arrays, domains and composite types. All other values pass through unparsed.
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Callable, Mapping
+from decimal import Decimal
+from functools import partial
+from typing import Any, Final, NamedTuple, TypeAlias
+
+import msgspec
+
+from themis_cli.databases.differences import Difference, UniqueDifference
+from themis_cli.databases.json_numbers import storable_json
+from themis_cli.databases.source import SourceOptions
+from themis_cli.files.timestamps import fraction_text
+
+__all__ = ["TypeCatalog", "ValueType"]
+
+_Converter: TypeAlias = Callable[[msgspec.Raw], Any]
+"""Converts a value other than null."""
+
+_NULL: Final = msgspec.Raw(b"null")
+_HEADER_BYTES: Final = 4
+"""Added to the length or precision in a type modifier."""
+_INTEGER_DIGITS_MAX: Final = 18
+_FIRST_USER_OID: Final = 16_384
+_STRING: Final = {"type": ["string"]}
+_INTEGER: Final = {"type": ["integer"]}
+_NUMBER: Final = {"type": ["number"]}
+_DURATION: Final = re.compile(r"P(?:(-?[0-9]+)D)?(?:T(?:(-?[0-9]+)H)?(?:(-?[0-9]+)M)?(?:(-?[0-9.]+)S)?)?")
+_SQL_TYPES: Final = {"bpchar": "char", **{name: name for name in ("date", "timestamp", "timestamptz", "interval")}}
+_UNIT_SECONDS: Final = (86_400, 3600, 60, 1)
+_text: Final = msgspec.json.Decoder(str).decode
+_items: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+
+
+class ValueType(NamedTuple):
+    """How the values of a type are copied.
+
+    Attributes:
+        name: The name of the type, or of a domain's base type.
+        schema: See `Column`, also for `kind`.
+        casts: Applied in the query, where `to_json` would lose digits or follow a locale.
+        difference: Why its values compare differently, whichever they are.
+        uniqueness: Why a unique index of them differs.
+    """
+
+    name: str
+    schema: Mapping[str, Any]
+    kind: str = ""
+    converter: _Converter | None = None
+    casts: tuple[str, ...] = ()
+    has_timestamps: bool = False
+    has_intervals: bool = False
+    difference: Difference | None = None
+    uniqueness: UniqueDifference | None = None
+
+    @property
+    def sql_type(self) -> str | None:
+        """See `Column`."""
+        return None if self.difference is Difference.DURATION_TEXT else _SQL_TYPES.get(self.name)
+
+    def select(self, sql: str) -> str:
+        """Return the expression that reads a value of this type."""
+        return "::".join([f"({sql})", *self.casts])
+
+    def convert(self, value: msgspec.Raw) -> Any:
+        """Convert the JSON of that expression."""
+        return value if self.converter is None or value == _NULL else self.converter(value)
+
+
+def _date(value: msgspec.Raw) -> str:
+    """Years beyond 1 to 9999 are written as in ISO 8601, in which 1 BC is the year 0."""
+    text = _text(value)
+    if (text[4] == "-" and text[-1] != "C") or text.endswith("infinity"):
+        return text
+    digits, _dash, rest = text.removesuffix(" BC").partition("-")
+    year = 1 - int(digits) if text.endswith(" BC") else int(digits)
+    return f"{year:+07}-{rest}" if year else f"0000-{rest}"
+
+
+def _timestamp(zone: str, options: SourceOptions, value: msgspec.Raw) -> str:
+    text = _date(value).removesuffix("+00:00")
+    if text.endswith("infinity"):
+        return text
+    seconds, _, fraction = text.partition(".")
+    return f"{seconds}{fraction_text(fraction, has_nine_digits=options.has_nine_digits)}{zone}"
+
+
+def _time(value: msgspec.Raw) -> str:
+    text = _text(value)
+    return text.ljust(len("00:00:00.000000"), "0") if "." in text else text
+
+
+def _seconds(value: msgspec.Raw) -> msgspec.Raw | str:
+    """A day has 24 hours, as in PostgreSQL's comparisons. An interval with months stays text."""
+    if (parts := _DURATION.fullmatch(text := _text(value))) is None:
+        return text
+    total = sum(Decimal(part) * unit for part, unit in zip(parts.groups("0"), _UNIT_SECONDS, strict=True))
+    return msgspec.Raw(f"{total:.6f}".rstrip("0").rstrip("."))
+
+
+def _unpadded(value: msgspec.Raw) -> str:
+    return _text(value).rstrip(" ")
+
+
+def _bytes(value: msgspec.Raw) -> str:
+    return base64.b64encode(bytes.fromhex(_text(value).removeprefix("\\x"))).decode()
+
+
+def _oid(value: msgspec.Raw) -> int:
+    return int(_text(value))
+
+
+def _array(element: ValueType, value: msgspec.Raw) -> list[Any]:
+    return [_array(element, item) if bytes(item).startswith(b"[") else element.convert(item) for item in _items(value)]
+
+
+def _composite(fields: Mapping[str, ValueType], value: msgspec.Raw) -> dict[str, Any]:
+    return {name: fields[name].convert(member) for name, member in _members(value).items()}
+
+
+def _nested(type_: ValueType) -> ValueType:
+    return type_._replace(difference=Difference.NESTED, uniqueness=UniqueDifference.NESTED)
+
+
+def _known_types(options: SourceOptions) -> list[ValueType]:
+    moment, rounded = {**_STRING, "format": "date-time"}, UniqueDifference.NUMBERS
+    local, instant = partial(_timestamp, "", options), partial(_timestamp, "Z", options)
+    return [
+        ValueType("bool", {"type": ["boolean"]}, "boolean"),
+        *(ValueType(name, _INTEGER, "number") for name in ("int2", "int4", "int8")),
+        ValueType("oid", _INTEGER, "number", _oid),
+        ValueType("float8", _NUMBER, "number", storable_json),
+        *(ValueType(name, _NUMBER, "number", storable_json, uniqueness=rounded) for name in ("float4", "numeric")),
+        ValueType("money", _NUMBER, casts=("numeric",), uniqueness=rounded),
+        *(ValueType(name, _STRING, "text") for name in ("text", "varchar", "name")),
+        ValueType("citext", _STRING, casts=("text",)),
+        ValueType(
+            "bpchar", _STRING, "text", _unpadded, difference=Difference.PADDING, uniqueness=UniqueDifference.PADDING
+        ),
+        ValueType("uuid", {**_STRING, "format": "uuid"}, "uuid"),
+        ValueType("bytea", {**_STRING, "contentEncoding": "base64"}, converter=_bytes, difference=Difference.BYTES),
+        ValueType("date", {**_STRING, "format": "date"}, "date", _date, difference=Difference.DATE),
+        ValueType("time", _STRING, converter=_time),
+        ValueType("timestamp", moment, "timestamp", local, has_timestamps=True, difference=Difference.NO_ZONE),
+        ValueType("timestamptz", moment, "timestamptz", instant, has_timestamps=True),
+        ValueType("interval", _NUMBER, "number", _seconds, has_intervals=True),
+        *(_nested(ValueType(name, {}, converter=storable_json)) for name in ("json", "jsonb")),
+        _nested(ValueType("hstore", {"type": ["object"]})),
+        *(_nested(ValueType(name, {"type": ["array"]}, casts=("text", "json"))) for name in ("vector", "halfvec")),
+    ]
+
+
+class TypeCatalog:
+    """The types of a database, from the rows of `postgres_catalog.TYPES` and `COLUMNS`."""
+
+    def __init__(self, types: Mapping[int, Any], columns: Mapping[int, list[Any]], options: SourceOptions) -> None:
+        self._types, self._columns = types, columns
+        self._known = {known.name: known for known in _known_types(options)}
+        if options.assumes_utc:
+            self._known["timestamp"] = self._known["timestamptz"]
+        if options.keeps_padding:
+            self._known["bpchar"] = _text_type("bpchar", Difference.AS_TEXT)
+
+    def domains(self, oid: int) -> list[Any]:
+        """Return the chain of domains from a type to its base type."""
+        found = self._types[oid]
+        return [found, *self.domains(found.base)] if found.kind == "d" else []
+
+    def resolve(self, oid: int, modifier: int, *, text_intervals: bool = False) -> ValueType:
+        """Describe a type, whose modifier is a length or a precision. Intervals become seconds, or stay text."""
+        found, resolve = self._types[oid], partial(self.resolve, text_intervals=text_intervals)
+        if found.kind == "d":
+            return resolve(found.base, found.modifier)
+        if found.kind == "e":
+            order = None if found.labels == sorted(found.labels) else Difference.ENUM
+            return ValueType("enum", {**_STRING, "enum": found.labels}, "text", difference=order)
+        if found.kind == "c":
+            members = self._columns.get(found.relation, ())
+            return _record_type({one.name: resolve(one.type, one.modifier) for one in members})
+        if found.is_array:
+            return _array_type(resolve(found.element, modifier))
+        if found.kind != "b" or (known := self._known.get(found.name)) is None:
+            # An extension may define its own JSON, which need not keep all of a value.
+            return _text_type(found.name, Difference.AS_TEXT)._replace(casts=("text",) * (oid >= _FIRST_USER_OID))
+        if known.has_intervals and text_intervals:
+            return _text_type(known.name, Difference.DURATION_TEXT)
+        return known if modifier < 0 else _with_modifier(known, modifier - _HEADER_BYTES)
+
+
+def _text_type(name: str, difference: Difference) -> ValueType:
+    return ValueType(name, _STRING, difference=difference, uniqueness=UniqueDifference.SPELLING)
+
+
+def _record_type(fields: Mapping[str, ValueType]) -> ValueType:
+    return _nested(ValueType("record", {"type": ["object"]}, converter=partial(_composite, fields)))._replace(
+        has_timestamps=any(field.has_timestamps for field in fields.values()),
+        has_intervals=any(field.has_intervals for field in fields.values()),
+    )
+
+
+def _array_type(element: ValueType) -> ValueType:
+    if element.name == "array":  # a domain over an array: its converter takes any depth, but its casts do not
+        return element._replace(casts=())
+    casts = tuple(f"{cast}[]" for cast in element.casts)
+    converter = element.converter if element.converter in (None, storable_json) else partial(_array, element)
+    return _nested(
+        element._replace(name="array", schema={"type": ["array"]}, kind="", converter=converter, casts=casts)
+    )
+
+
+def _with_modifier(known: ValueType, modifier: int) -> ValueType:
+    if known.name in ("varchar", "bpchar"):
+        return known._replace(schema={**known.schema, "maxLength": modifier})
+    if known.name == "numeric" and max(divmod(modifier, 1 << 16)) <= _INTEGER_DIGITS_MAX:
+        return known._replace(converter=None)
+    if known.name in ("time", "timestamp", "timestamptz", "interval"):
+        return known._replace(uniqueness=UniqueDifference.PRECISION)
+    return known

@@ -1,0 +1,171 @@
+"""Reads .xlsx workbooks as rows of string cells, using the displayed form where it carries more information.
+
+A workbook written by `themis export`, and not saved by another program since, is read by its cell types instead. The
+sheet is read once and held compressed in memory; it has at most about a million rows.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+import zlib
+from collections.abc import Iterable, Iterator
+from datetime import date, datetime, timedelta
+from itertools import islice
+from typing import Any, Final
+from unicodedata import normalize
+from xml.etree.ElementTree import ParseError
+
+import msgspec
+
+from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
+from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.numbers import format_unambiguously
+from themis_cli.files.reader import RowReader, batched
+from themis_cli.files.records import TypedTableReader
+from themis_cli.files.source import InputFile
+from themis_cli.files.spreadsheetml import Cell, Package, Worksheet
+from themis_cli.files.table import TableReader
+from themis_cli.formulas import escape_formula
+
+__all__ = ["CREATOR", "JSON_FORMAT", "open_workbook"]
+
+CREATOR: Final = "themis export"
+"""The author of exported workbooks."""
+JSON_FORMAT: Final = "General;-General;General;@"
+"""The number format that marks JSON-encoded cells in an export. It displays text unchanged."""
+
+_SAMPLE_ROWS: Final = 50
+_LEADING_ZEROS: Final = re.compile(r"0{2,}")
+
+
+def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
+    """Open a workbook's table. Raises AmbiguousInputError if several sheets qualify, and FileError."""
+    merged: list[tuple[int, int, int]] = []
+    try:
+        with source.open() as stream:
+            package = Package(stream, source.name)
+            sheet = _select_sheet(package, source.name, options.sheet, resolve)
+            description, rows = f"workbook, sheet {sheet.title}", package.rows(sheet, merged)
+            is_exported = package.properties.get("creator") == CREATOR and not package.properties.get("lastModifiedBy")
+            if is_exported and not options.overrides_types:
+                names = [str(cell.value) for cell in next(rows, list[Cell]())]
+                records = _CompressedRows(_records(names, rows))
+                return TypedTableReader(
+                    description, lambda: ((number, document) for number, document in records), names
+                )
+            texts = _CompressedRows([_format_cell(cell) for cell in row] for row in rows)
+    except (ParseError, LookupError, ValueError, OverflowError) as error:
+        raise FileError(f"{source.name} is a corrupt workbook: {error}") from None
+    return TableReader(_Sheet(description, texts, merged), source.name, options, resolve)
+
+
+class _CompressedRows:
+    """Rows, compressed in memory."""
+
+    def __init__(self, rows: Iterable[Any]) -> None:
+        self._chunks = [zlib.compress(msgspec.json.encode(chunk), 1) for chunk in batched(rows)]
+
+    def __iter__(self) -> Iterator[Any]:
+        for chunk in self._chunks:
+            yield from msgspec.json.decode(zlib.decompress(chunk))
+
+
+class _Sheet:
+    """A `Sheet` backed by a worksheet. The value of a merged range is repeated in each of its rows."""
+
+    is_grid = True
+
+    def __init__(self, description: str, texts: _CompressedRows, merged: list[tuple[int, int, int]]) -> None:
+        self.description, self._texts = description, texts
+        self._merged: dict[int, list[tuple[int, int]]] = {}
+        for index, first, last in merged:
+            self._merged.setdefault(first, []).append((index, last))
+
+    def rows(self) -> Iterator[list[str]]:
+        below: dict[int, tuple[int, str]] = {}
+        for number, cells in enumerate(self._texts, start=1):
+            below = {index: found for index, found in below.items() if number <= found[0]}
+            for index, (_, text) in below.items():
+                cells.extend([""] * (index + 1 - len(cells)))
+                cells[index] = text
+            for index, last in self._merged.get(number, ()):
+                if index < len(cells):
+                    below[index] = (last, cells[index])
+            yield cells
+
+
+def _select_sheet(package: Package, name: str, requested: str | None, resolve: AmbiguityResolver) -> Worksheet:
+    """Select the sheet to import."""
+    sheets = {sheet.title: sheet for sheet in package.sheets}
+    if requested is not None:
+        if requested not in sheets:
+            raise FileError(f"{name} has no sheet {requested}. Available: {', '.join(sheets)}")
+        return sheets[requested]
+    tables = [title for title, sheet in sheets.items() if sheet.is_visible]
+    if len(tables) > 1:
+        sizes = {title: _size(package, sheets[title]) for title in tables}
+        tables = [title for title, (rows, width) in sizes.items() if rows > 1 and width > 1]
+        tables = tables or [title for title, (rows, _) in sizes.items() if rows]
+    if not tables:
+        raise NoRowsError(f"{name} is empty")
+    if len(tables) == 1:
+        return sheets[tables[0]]
+    ambiguity = Ambiguity(
+        f"{name} has {len(tables)} sheets with tables.",
+        [Choice("import this sheet", "sheet", title) for title in tables],
+    )
+    return sheets[resolve(AmbiguousInputError(ambiguity)).value]
+
+
+def _size(package: Package, sheet: Worksheet) -> tuple[int, int]:
+    """Return the number of non-empty rows in a sample of the sheet, and their maximum width."""
+    rows = islice(filter(None, package.rows(sheet, strict=False)), _SAMPLE_ROWS)
+    counts = [sum(cell.value not in (None, "") for cell in row) for row in rows]
+    return sum(map(bool, counts)), max(counts, default=0)
+
+
+def _records(names: list[str], rows: Iterator[list[Cell]]) -> Iterator[tuple[int, dict[str, Any]]]:
+    """The rows of an exported sheet, each with its number."""
+    for number, row in enumerate(rows, start=2):
+        document = {
+            names[index]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value
+            for index, cell in enumerate(row)
+            if cell.value is not None
+        }
+        yield number, document
+
+
+def _format_cell(cell: Cell) -> str:
+    value = cell.value
+    if value is None:
+        return ""
+    if isinstance(value, str):
+        text = value if value.isascii() else normalize("NFC", value)
+        # A leading apostrophe is literal in a workbook; escape it so that it survives unescaping.
+        return escape_formula(text) if text.startswith("'") else text
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    if isinstance(value, int | float):
+        return _format_number(value, cell.format)
+    if isinstance(value, datetime):
+        return _format_datetime(value, has_time="h" in cell.format.lower())
+    return value.isoformat() if isinstance(value, date) else str(value)
+
+
+def _format_number(value: float, form: str) -> str:
+    if not math.isfinite(value):
+        return "#NUM!"
+    if isinstance(value, int) or (value.is_integer() and abs(value) < 1 << 63):
+        text = str(int(value))
+        # Keep the leading zeros that the format displays, as for a postal code stored as a number.
+        return text.zfill(len(form)) if _LEADING_ZEROS.fullmatch(form) else text
+    return format_unambiguously(value)
+
+
+def _format_datetime(value: datetime, *, has_time: bool) -> str:
+    # Times are stored as fractions of a day, with a small rounding error.
+    value = (value + timedelta(microseconds=500)).replace(microsecond=0) if value.microsecond % 1000 else value
+    if not has_time and not (value.hour or value.minute or value.second):
+        return value.date().isoformat()
+    return value.isoformat(timespec="milliseconds" if value.microsecond else "seconds")

@@ -1,0 +1,124 @@
+"""The `themis migrate` command."""
+
+from __future__ import annotations
+
+import argparse
+import signal
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final
+
+from themis import ThemisClient
+from themis_cli.flags import add_connection_flags
+from themis_cli.migrations.aql_runner import AqlRunner, Resolution
+from themis_cli.migrations.directory import Migration, read_directory
+from themis_cli.migrations.history import History, Record
+from themis_cli.migrations.lease import Lease
+from themis_cli.schema.command import DIFFERS, add_allow_drop_flag, report, run_with_client
+from themis_cli.schema.errors import SchemaError
+from themis_cli.schema.file_format import SchemaFile
+from themis_cli.schema.file_plan import apply_file
+
+__all__ = ["DESCRIPTION", "add_flags", "run"]
+
+DESCRIPTION: Final = """\
+Run the numbered schema and AQL files of a directory, in order and once each. Of several runs that start together, one
+does the work and the others wait for it."""
+
+_LEASE_S: Final = 30
+
+
+def add_flags(parser: argparse.ArgumentParser) -> None:
+    """Add the command's flags to the parser."""
+    parser.add_argument(
+        "directory", metavar="DIR", type=Path, help="holds files such as 001_tables.yaml and 002_backfill.aql"
+    )
+    add_allow_drop_flag(parser)
+    parser.add_argument(
+        "--lease",
+        metavar="SECONDS",
+        type=_seconds,
+        default=_LEASE_S,
+        help=f"how long others wait if this run dies (default: {_LEASE_S})",
+    )
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument(
+        "--check", action="store_true", help=f"only list the pending files, and exit with {DIFFERS} if there are any"
+    )
+    for flag, meaning in (
+        ("--retry", "run the interrupted statement of this file again, and go on"),
+        ("--skip-statement", "go on after the interrupted statement of this file"),
+        ("--mark-applied", "only record this file, as it is now, as applied"),
+    ):
+        mode.add_argument(flag, metavar="NUMBER", type=int, help=meaning)
+    add_connection_flags(parser)
+
+
+def _seconds(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"must be a whole number of at least 1, not {text}")
+    return int(text)
+
+
+def run(options: argparse.Namespace) -> int:
+    """Run the pending migrations; returns the exit status."""
+    previous = signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the lease is released
+    try:
+        return run_with_client(_migrate, options)
+    finally:
+        signal.signal(signal.SIGTERM, previous)
+
+
+def _migrate(client: ThemisClient, options: argparse.Namespace) -> int:
+    migrations = read_directory(options.directory)
+    by_number = {migration.number: migration for migration in migrations}
+    for number in (options.retry, options.skip_statement, options.mark_applied):
+        if number is not None and number not in by_number:
+            raise SchemaError(f"{options.directory} has no file with the number {number}")
+    if options.check:
+        return _check(client, migrations)
+    history = History(client)
+    if options.mark_applied is not None:
+        with Lease(client, options.lease, report):
+            History(client).save(Record.applied(by_number[options.mark_applied]))
+        report(f"{by_number[options.mark_applied].path} is recorded as applied. Nothing was run.")
+        return 0
+    # An older deployment may restart while a newer one migrates, and must not wait for it.
+    if not history.has_applied(migrations):
+        with Lease(client, options.lease, report) as lease:
+            history = History(client)
+            _run_pending(client, history, history.pending(migrations), lease, options)
+    for number in sorted(history.records.keys() - by_number.keys()):
+        report(f"Note: {history.records[number].file} has run, but is not in {options.directory}.")
+    report(f"The namespace {client.namespace} is up to date.")
+    return 0
+
+
+def _check(client: ThemisClient, migrations: Sequence[Migration]) -> int:
+    history = History(client)
+    pending = history.pending(migrations)
+    for migration in pending:
+        report(f"{'unfinished' if migration.number in history.records else 'pending'}: {migration.path}")
+    return DIFFERS if pending else 0
+
+
+def _run_pending(
+    client: ThemisClient, history: History, pending: Sequence[Migration], lease: Lease, options: argparse.Namespace
+) -> None:
+    def announce(step: str) -> None:
+        report(step)
+        lease.renew()  # a run that was suspended must not go on with an outdated plan
+
+    resolutions: dict[int | None, Resolution] = {options.retry: "retry", options.skip_statement: "skip"}
+    # All files are parsed before the first one runs.
+    parsed = [
+        AqlRunner(client, history, one, announce) if one.is_aql else SchemaFile(str(one.path), one.text)
+        for one in pending
+    ]
+    for migration, work in zip(pending, parsed, strict=True):
+        announce(f"Applying {migration.path}")
+        if isinstance(work, AqlRunner):
+            work.run(resolutions.get(migration.number))
+        else:
+            apply_file(client, work, announce, is_partial=True, allow_drop=options.allow_drop)
+            history.save(Record.applied(migration))
