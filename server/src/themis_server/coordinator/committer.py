@@ -32,12 +32,11 @@ from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.metadata import catalog
 from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraint_values import constrained_values, constraint_fields
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, Refusal
 from themis_server.query.store import (
     Collection,
     CommitResult,
     CommitStatus,
-    Refusal,
     TransactionLimits,
     WriteOutcome,
     WriteStatus,

@@ -5,11 +5,13 @@ An error ends the query. A warning is returned with the result, and the offendin
 
 from __future__ import annotations
 
+from collections.abc import Callable, Hashable
 from enum import IntEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import Any, NamedTuple, Protocol, TypeVar
 
-if TYPE_CHECKING:
-    from themis_server.query.store import Refusal
+import msgspec
+
+T = TypeVar("T")
 
 
 class Number(IntEnum):
@@ -66,6 +68,28 @@ class Number(IntEnum):
     GRAPH_VERTEX_COLLECTION_NOT_FOUND = 1926
     GRAPH_EDGE_COLLECTION_NOT_FOUND = 1930
     NEGATIVE_WEIGHT = 1948
+
+
+class Refusal(msgspec.Struct, frozen=True, array_like=True):
+    """The violation of a constraint, as an error of spec/errors.yaml."""
+
+    code: str
+    detail: str
+    fields: dict[str, Any]
+
+
+class WarningSink(Protocol):
+    """The part of a `Run` that functions over plain values need in order to warn."""
+
+    fails_on_warning: bool
+
+    def warn(self, number: Number, detail: str) -> Any:
+        """Record a warning. Returns None, the value of the offending expression."""
+        ...
+
+    def shared(self, key: Hashable, make: Callable[[], T]) -> T:
+        """Return a value that is made once in each execution."""
+        ...
 
 
 class QueryError(Exception):

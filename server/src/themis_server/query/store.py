@@ -17,6 +17,7 @@ from themis_server.indexes.columnar.packed_references import PackedReferences
 from themis_server.indexes.fulltext.terms import Term
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
+from themis_server.query.errors import Refusal
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.timeseries.bounds import FieldBounds
@@ -72,14 +73,6 @@ class WriteStatus(IntEnum):
     """Not applied, because another write in the same atomic shard batch failed."""
     REFUSED = 5
     """It violates a unique index or a foreign key."""
-
-
-class Refusal(msgspec.Struct, frozen=True, array_like=True):
-    """The violation of a constraint, as an error of spec/errors.yaml."""
-
-    code: str
-    detail: str
-    fields: dict[str, Any]
 
 
 class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
@@ -403,7 +396,49 @@ class SeriesPoints(msgspec.Struct, frozen=True):
     infinite_fields: tuple[str, ...] = ()
 
 
-class Store(Protocol):
+class Searcher(Protocol):
+    """Read access to vector and full-text indexes."""
+
+    def vector_search(
+        self, collection: Collection, query: VectorQuery
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
+        """Read entities in order of vector similarity, nearest first.
+
+        Order is guaranteed between batches. Entities without a comparable vector come last. Returns None if there is no
+        cheap way to do this.
+        """
+        ...
+
+    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
+        """Return the term statistics of an attribute; None if they would require a scan."""
+        ...
+
+    def fulltext_search(
+        self,
+        collection: Collection,
+        query: TextQuery,
+        formula: RelevanceFormula | None,
+        weights: Sequence[TextWeight],
+        where: SearchFilter,
+    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
+        """Read the entities that match a full-text query, possibly with false positives.
+
+        With a formula they come by descending score, with order guaranteed between batches; otherwise in scan order.
+        Returns None if a full scan is cheaper.
+        """
+        ...
+
+    def fulltext_columns(
+        self, collection: Collection, query: TextQuery, names: Sequence[str]
+    ) -> Iterator[ColumnBatch] | None:
+        """Return some attributes of exactly the entities that match, in any order, without reading them.
+
+        A last column says how many matches each row stands for. Returns None if that needs a file that does not exist.
+        """
+        ...
+
+
+class Store(Searcher, Protocol):
     """Read access to collections. Any exception it raises ends the query."""
 
     namespace: str
@@ -480,44 +515,6 @@ class Store(Protocol):
 
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index in the shards that the values select; None: read it in all shards."""
-        ...
-
-    def vector_search(
-        self, collection: Collection, query: VectorQuery
-    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read entities in order of vector similarity, nearest first.
-
-        Order is guaranteed between batches. Entities without a comparable vector come last. Returns None if there is no
-        cheap way to do this.
-        """
-        ...
-
-    def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
-        """Return the term statistics of an attribute; None if they would require a scan."""
-        ...
-
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities that match a full-text query, possibly with false positives.
-
-        With a formula they come by descending score, with order guaranteed between batches; otherwise in scan order.
-        Returns None if a full scan is cheaper.
-        """
-        ...
-
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Return some attributes of exactly the entities that match, in any order, without reading them.
-
-        A last column says how many matches each row stands for. Returns None if that needs a file that does not exist.
-        """
         ...
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence, Set
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 import msgspec
 
 from themis_server.query.commit import Commit
 from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.store import Collection, CommitResult, Store, TransactionLimits
+from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage.writes import Write
-
-if TYPE_CHECKING:  # it has index entries, whose expressions need a `Run`
-    from themis_server.query.transactions.pending import OpenTransaction
 
 
 class Changes(msgspec.Struct, frozen=True, array_like=True):

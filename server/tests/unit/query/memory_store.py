@@ -27,6 +27,7 @@ from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
 from themis_server.query.commit import Atomicity, Commit
 from themis_server.query.constraints import Constraints
+from themis_server.query.errors import Refusal
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import (
     Collection,
@@ -36,7 +37,6 @@ from themis_server.query.store import (
     CommitStatus,
     FragmentRows,
     Graph,
-    Refusal,
     SearchFilter,
     SeriesPoints,
     SeriesQuery,

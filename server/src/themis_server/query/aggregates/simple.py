@@ -9,8 +9,8 @@ from typing import Any, Final
 
 from themis_server.query.aggregates.protocols import AggregateTable
 from themis_server.query.errors import Number
-from themis_server.query.functions.bits import bits_of
 from themis_server.query.run import Run
+from themis_server.query.values.numbers import bits_of
 from themis_server.query.values.order import compare
 
 

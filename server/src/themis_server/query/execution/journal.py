@@ -19,8 +19,9 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from themis_server.query.commit import Atomicity, Commit
+from themis_server.query.errors import Refusal
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Collection, Receipt, Refusal
+from themis_server.query.store import Collection, Receipt
 from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writing_store import WritingStore
 from themis_server.storage import exact_json

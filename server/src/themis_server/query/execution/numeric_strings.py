@@ -11,12 +11,11 @@ import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from decimal import Decimal
 from functools import partial
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, Protocol
 
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.query.errors import Number
 from themis_server.query.execution.intervals import Bound, spans_of
-from themis_server.query.planner.steps import RowChecker
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
@@ -107,6 +106,23 @@ def _are_decimal_strings(left: Any, right: Any) -> bool:
     """Without a decimal point, strings of digits are more likely keys or codes."""
     are_plain = all([one.__class__ is str and _PLAIN_DECIMAL.fullmatch(one) for one in (left, right)])
     return are_plain and ("." in left or "." in right)
+
+
+class RowChecker(Protocol):
+    """The part of an `OrderingCheck` that the optimizer does not see."""
+
+    @property
+    def has_scans(self) -> bool:
+        """Whether a document that a scan leaves out may cause the write, as in a test for absence."""
+        ...
+
+    def has_decimal_bound(self, params: Mapping[str, Any]) -> bool:
+        """Whether a comparison has a numeric string for a bound, as an SDK sends a decimal."""
+        ...
+
+    def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
+        """Return a function that takes the inputs of a row, and may raise `QueryError`."""
+        ...
 
 
 class LazyCheck:

@@ -19,7 +19,7 @@ from operator import attrgetter, itemgetter
 from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.indexes.secondary.range_reads import disjoint
-from themis_server.query.errors import QueryError
+from themis_server.query.errors import QueryError, Refusal
 from themis_server.query.execution.access import attribute
 from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.execution.example_index import ExampleIndex, example_key
@@ -30,7 +30,7 @@ from themis_server.query.execution.writer import Writer
 from themis_server.query.parts.staging import StagingArea
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Refusal
+from themis_server.query.store import Collection
 from themis_server.query.values.canonical import Form, converter, key_as_text, key_in
 from themis_server.query.values.order import fingerprint
 from themis_server.query.writes.missed_searches import MissedSearch, SearchValidator

@@ -13,16 +13,9 @@ from typing import Any, Final
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
+from themis_server.query.values.numbers import BITS_MAX, bits_of
 
-_WIDTH: Final = 32
-BITS_MAX: Final = (1 << _WIDTH) - 1
-
-
-def bits_of(value: Any, highest: int = BITS_MAX) -> int | None:
-    """Return a value as an integer from 0 to `highest`; None if it is not one."""
-    if value.__class__ is float and value.is_integer():
-        value = int(value)
-    return value if value.__class__ is int and 0 <= value <= highest else None
+_WIDTH: Final = BITS_MAX.bit_length()
 
 
 @function("BIT_AND", examples={"BIT_AND([3, 7, 63])": "3", "BIT_AND(127, 255)": "127"})

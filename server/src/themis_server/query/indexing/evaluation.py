@@ -5,22 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import lru_cache
 from operator import methodcaller
-from typing import TYPE_CHECKING, Any, Final, TypeAlias, cast
+from typing import Any, Final, TypeAlias, cast
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import operators
 from themis_server.query.execution.access import attribute, member
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.expressions import parse_expression
+from themis_server.query.run import Run
 from themis_server.query.tree import Array, Attribute, Binary, Call, Index, Literal, Name, Node, Ternary, Unary
 from themis_server.query.values.arrays import index_of
 from themis_server.query.values.casts import to_bool
 from themis_server.query.values.order import equal
 from themis_server.query.walk import children
 from themis_server.storage import exact_json
-
-if TYPE_CHECKING:
-    from themis_server.query.run import Run
 
 Evaluator: TypeAlias = Callable[[Mapping[str, Any]], Any]
 """Returns the value of an expression, given the values of its names."""
@@ -40,7 +38,7 @@ class _SilentRun:
         """Skip a warning that is given once for each query."""
 
 
-_RUN: Final = cast("Run", _SilentRun())
+_RUN: Final = cast(Run, _SilentRun())
 _UNARY: Final[dict[str, Callable[..., Any]]] = {
     "!": lambda _, value: not to_bool(value),
     "-": operators.negative,

@@ -16,7 +16,7 @@ import msgspec
 
 from themis_server.query.constraint_values import constrained_attributes, signature
 from themis_server.query.constraints import Constraints
-from themis_server.query.errors import Number, QueryError, RefusedWriteError
+from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.parts.committer import Committer, PostponedPart
 from themis_server.query.parts.dependencies import Dependencies, Violation
@@ -33,7 +33,7 @@ from themis_server.query.parts.staging import (
 from themis_server.query.planner.source_rows import IndivisibleError, TrackedPlan, track_source_rows
 from themis_server.query.planner.steps import Block, Modify
 from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds
-from themis_server.query.store import CommitStatus, Refusal, TransactionLimits
+from themis_server.query.store import CommitStatus, TransactionLimits
 from themis_server.query.writes.atomic import encode_rows, row_too_large
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.retries import Conflict, NotAtomic, with_retries

@@ -5,21 +5,17 @@ All names are resolved: variables have ids, and collections are catalog entries.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any, Protocol
 from typing import Literal as OneOf
 
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.query.execution.numeric_strings import RowChecker
 from themis_server.query.planner.graph_options import AlgorithmOptions, EdgeSource, EdgeWeight, WalkOptions
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
 from themis_server.query.values.canonical import Conversion, Form
-
-if TYPE_CHECKING:
-    from themis_server.query.run import Run
 
 # Expressions
 
@@ -83,23 +79,6 @@ class AdaptiveMembership(Node, frozen=True):
     lookup: Node
     whole: Node
     budget: int
-
-
-class RowChecker(Protocol):
-    """The part of an `OrderingCheck` that the optimizer does not see."""
-
-    @property
-    def has_scans(self) -> bool:
-        """Whether a document that a scan leaves out may cause the write, as in a test for absence."""
-        ...
-
-    def has_decimal_bound(self, params: Mapping[str, Any]) -> bool:
-        """Whether a comparison has a numeric string for a bound, as an SDK sends a decimal."""
-        ...
-
-    def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
-        """Return a function that takes the inputs of a row, and may raise `QueryError`."""
-        ...
 
 
 class OrderingCheck(Node, frozen=True):

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from itertools import islice
-from typing import TYPE_CHECKING, Final, ParamSpec, TypeVar
+from typing import Final, ParamSpec, TypeVar
 
 from msgspec.structs import replace
 
@@ -31,13 +31,10 @@ from themis_server.query.scatter.probes import (
     Selection,
     Status,
 )
-from themis_server.query.store import Collection, TransactionLimits
+from themis_server.query.store import Collection, Searcher, TransactionLimits
 from themis_server.query.writing_store import CommitService, WriteInspector, WritingStore
 from themis_server.storage.pages import STEP, Pair, bytes_of, page_capacity, paged
 from themis_server.storage.references import EDGE_ENDPOINTS
-
-if TYPE_CHECKING:
-    from themis_server.query.scatter.searches import ClusterSearch
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -113,7 +110,7 @@ class ScatterStore:
         send: Callable[[Sequence[Probe], int], Sequence[Matches]] | None,
         cache_bytes: int,
         fetch_local: Callable[[Collection, Sequence[bytes]], Sequence[bytes | None] | None] = lambda *_: None,
-        search: ClusterSearch | None = None,
+        search: Searcher | None = None,
     ) -> None:
         """Create the store.
 

@@ -8,13 +8,12 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.errors import RefusedWriteError
+from themis_server.query.errors import Refusal, RefusedWriteError
 from themis_server.query.execution.journal import Journal
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import Plan, Statement, plan_query
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Refusal
 from themis_server.query.transactions.statement import begin_planning, evaluate_statement, reporting_reads
 from themis_server.query.vector_check import check_searches
 from themis_server.query.writes.atomic import decode_rows

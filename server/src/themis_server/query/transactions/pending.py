@@ -8,7 +8,13 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.query.transactions.reads import CollectionReads
-from themis_server.query.writes.overlay import OverlayEntries
+
+
+class OverlayEntries(msgspec.Struct, array_like=True, frozen=True):
+    """The index entries of an `Overlay`, for another one over the same images."""
+
+    by_index: dict[int, list[bytes]] = {}
+    ranks: dict[bytes, int] = {}
 
 
 class PendingCollection(msgspec.Struct, array_like=True, frozen=True):

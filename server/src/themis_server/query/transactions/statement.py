@@ -10,12 +10,11 @@ import msgspec
 
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.query.commit import Commit
-from themis_server.query.errors import Number, RefusedWriteError, UnsupportedError
+from themis_server.query.errors import Number, Refusal, RefusedWriteError, UnsupportedError
 from themis_server.query.execution.scripts import refuse_ignored_constraints
 from themis_server.query.planner.write_analysis import modifications
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
-from themis_server.query.store import Refusal
 from themis_server.query.transactions.earlier_writes import EarlierWrites
 from themis_server.query.transactions.pending import OpenTransaction, write_set_name
 from themis_server.query.transactions.read_set import ReadSet

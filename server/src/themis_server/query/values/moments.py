@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
+from themis_server.query.errors import WarningSink
 from themis_server.query.values.numbers import finite
-
-if TYPE_CHECKING:
-    from themis_server.query.run import Run
 
 
 class Moments(NamedTuple):
@@ -47,7 +45,7 @@ class Moments(NamedTuple):
             self.squares + other.squares + delta * delta * self.numbers * other.numbers / count,
         )
 
-    def variance(self, run: Run, ddof: int, function: str) -> Any:
+    def variance(self, run: WarningSink, ddof: int, function: str) -> Any:
         """Return the variance; null for too few numbers.
 
         Args:

@@ -4,21 +4,27 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, WarningSink
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 
-if TYPE_CHECKING:
-    from themis_server.query.run import Run
-
+BITS_MAX: Final = (1 << 32) - 1
+"""The largest operand of the bit functions."""
 _FLOATS_MAX: Final = 32
 """Floats buffered per sum; more would cost memory in every group of a query."""
 _LARGE: Final = 2.0**960
 """If a partial sum overflows, floats this large are added as integers, since the result may still be small."""
 
 
-def finite(run: Run, number: Any, function: str) -> Any:
+def bits_of(value: Any, highest: int = BITS_MAX) -> int | None:
+    """Return a value as an integer from 0 to `highest`; None if it is not one."""
+    if value.__class__ is float and value.is_integer():
+        value = int(value)
+    return value if value.__class__ is int and 0 <= value <= highest else None
+
+
+def finite(run: WarningSink, number: Any, function: str) -> Any:
     """Normalize a computed number: an integer beyond 64 bits becomes a float, and a non-finite result null.
 
     Args:

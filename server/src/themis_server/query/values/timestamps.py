@@ -9,12 +9,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
-from themis_server.query.errors import Number
-
-if TYPE_CHECKING:
-    from themis_server.query.run import Run
+from themis_server.query.errors import Number, WarningSink
 
 _TIMESTAMP: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(?:\d{6})?Z?", re.ASCII)
 _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
@@ -64,7 +61,7 @@ def split_instant(value: Any) -> tuple[str, str] | None:
     return value[:_MILLISECONDS_END], value[_MILLISECONDS_END:-1] or _NO_FINER_DIGITS
 
 
-def check_timestamps(run: Run, left: Any, right: Any) -> None:
+def check_timestamps(run: WarningSink, left: Any, right: Any) -> None:
     """Warn, once for each query, if the spellings of two times may make `left < right` or `left >= right` wrong."""
     if left.__class__ is not str or right.__class__ is not str or len(left) * len(right) not in MIXED_LENGTHS:
         return
@@ -80,7 +77,7 @@ def check_timestamps(run: Run, left: Any, right: Any) -> None:
         _check_digits(run, short, long)
 
 
-def check_equality(run: Run, left: Any, right: Any) -> None:
+def check_equality(run: WarningSink, left: Any, right: Any) -> None:
     """Like `check_timestamps`, for `==`. Two spellings never match, so their times need not be the same."""
     if left.__class__ is not str or right.__class__ is not str or len(left) * len(right) not in MIXED_LENGTHS:
         return
@@ -101,14 +98,14 @@ def _is_midnight(text: str) -> bool:
     return len(text) in _SHORT and text.startswith(_MIDNIGHT, _DATE_END)
 
 
-def check_membership(run: Run, value: Any, array: Any) -> None:
+def check_membership(run: WarningSink, value: Any, array: Any) -> None:
     """Check `value IN array` by the ends of the array, so that the cost does not depend on its length."""
     if array.__class__ is list and array:
         check_equality(run, value, array[0])
         check_equality(run, value, array[-1])
 
 
-def check_sort_column(run: Run, sample: Any, values: Iterable[Any]) -> None:
+def check_sort_column(run: WarningSink, sample: Any, values: Iterable[Any]) -> None:
     """Check the sorted values of a sort key, if a sample of them is a timestamp."""
     if lengths := other_lengths(sample):
         column = list(values)
@@ -146,12 +143,12 @@ def misordered_ranges(bound: Any, *, with_prefixes: bool) -> tuple[tuple[str, st
     return ((first, first), later) if with_prefixes and first != start else (later,)
 
 
-def _check_digits(run: Run, short: str, long: str) -> None:
+def _check_digits(run: WarningSink, short: str, long: str) -> None:
     if other_lengths(short) and other_lengths(long):
         run.shared(check_timestamps, lambda: _warn_of_digits(run, short, long))
 
 
-def _check_zone(run: Run, one: str, other: str, *, is_wrong: bool) -> None:
+def _check_zone(run: WarningSink, one: str, other: str, *, is_wrong: bool) -> None:
     """Here and for dates, a comparison that has the right result fails no query."""
     if (is_wrong or not run.fails_on_warning) and other_lengths(one) and other_lengths(other):
         local, instant = (other, one) if one.endswith("Z") else (one, other)
@@ -162,7 +159,7 @@ def _check_zone(run: Run, one: str, other: str, *, is_wrong: bool) -> None:
         run.shared(_check_zone, lambda: run.warn(Number.INVALID_DATE_VALUE, detail))
 
 
-def _check_date(run: Run, date: str, timestamp: str) -> None:
+def _check_date(run: WarningSink, date: str, timestamp: str) -> None:
     is_due = timestamp.startswith(date) or not run.fails_on_warning
     if is_due and _is_midnight(timestamp) and other_lengths(timestamp) and _DATE.fullmatch(date):
         detail = (
@@ -172,7 +169,7 @@ def _check_date(run: Run, date: str, timestamp: str) -> None:
         run.shared(_check_date, lambda: run.warn(Number.INVALID_DATE_VALUE, detail))
 
 
-def _warn_of_digits(run: Run, short: str, long: str) -> None:
+def _warn_of_digits(run: WarningSink, short: str, long: str) -> None:
     if not _is_padded(long):
         run.warn(
             Number.INVALID_DATE_VALUE,

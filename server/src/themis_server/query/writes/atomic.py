@@ -18,9 +18,9 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.query.commit import Commit
-from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
+from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError, UnsupportedError
 from themis_server.query.execution.journal import Journal, SupersededError, committed_result
-from themis_server.query.store import CommitResult, CommitStatus, Refusal
+from themis_server.query.store import CommitResult, CommitStatus
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic_writes import AtomicWrites
 from themis_server.query.writes.context import WriteContext, WriteId

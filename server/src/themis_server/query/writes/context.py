@@ -9,10 +9,10 @@ from typing import Final, NamedTuple, cast
 import msgspec
 
 from themis_server.query.constraint_values import KnownViolations, constraint_fields
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, Refusal
 from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run, Stats
-from themis_server.query.store import Collection, Refusal
+from themis_server.query.store import Collection
 from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.query.writing_store import WritingStore
 

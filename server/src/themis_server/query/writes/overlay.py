@@ -6,21 +6,13 @@ from bisect import bisect_left, insort
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from operator import le, lt
 
-import msgspec
-
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.query.indexing.extractor import EntryExtractor
+from themis_server.query.transactions.pending import OverlayEntries
 from themis_server.storage.pages import Pair, paged
 
 _UUID_BYTES = 16
-
-
-class OverlayEntries(msgspec.Struct, array_like=True, frozen=True):
-    """The index entries of an overlay, for another one over the same images."""
-
-    by_index: dict[int, list[bytes]] = {}
-    ranks: dict[bytes, int] = {}
 
 
 class Overlay:

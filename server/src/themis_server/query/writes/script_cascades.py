@@ -10,12 +10,12 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.query.errors import RefusedWriteError
+from themis_server.query.errors import Refusal, RefusedWriteError
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.writer import Writer
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Refusal
+from themis_server.query.store import Collection
 from themis_server.query.transactions.pending import PendingCollection
 from themis_server.query.transactions.reads import CollectionReads
 from themis_server.query.writes.atomic_writes import AtomicWrites
