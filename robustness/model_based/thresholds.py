@@ -14,7 +14,7 @@ WRITES_MAX: Final = 8
 _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "gateway.transactions.transaction": {"WRITES_MAX": WRITES_MAX, "_YIELD_EVERY": 2},
     "gateway.transactions.service": {"_CHUNK_ITEMS": 4},
-    "gateway.batch": {"SLICE": 3},
+    "gateway.pacer": {"SLICE": 3},
     "gateway.transactions.foreign_keys.children": {
         "_SPANS_MAX": 3,
         "_ENTRIES_MAX": 6,

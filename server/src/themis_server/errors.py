@@ -12,6 +12,7 @@ from __future__ import annotations
 from typing import Final
 
 from themis_server._generated.errors import ERRORS, ErrorCode, ErrorInfo
+from themis_server._generated.urn import InvalidUrn
 
 __all__ = [
     "ERRORS",
@@ -100,6 +101,11 @@ class StartRefusedError(Exception):
 
 
 # Constructors for errors that are frequent under load or that have required fields.
+
+
+def invalid_urn(error: InvalidUrn) -> ThemisServerError:
+    """Return the error for an invalid URN."""
+    return ThemisServerError(ErrorCode.INVALID_URN, str(error.detail), position=error.position)
 
 
 def entity_not_found(urn: str) -> ThemisServerError:

@@ -22,7 +22,7 @@ from themis_server.api.key_origin import key_origin
 from themis_server.api.metering import Meter, namespaces_of
 from themis_server.api.request import Request
 from themis_server.config import Limits
-from themis_server.errors import ThemisServerError, body_too_large
+from themis_server.errors import ThemisServerError, body_too_large, invalid_urn
 from themis_server.gateway.collection_usage import CollectionUsage
 from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.observability.redaction import redact_text
@@ -122,7 +122,7 @@ class Call(msgspec.Struct, eq=False):
         try:
             return split_urn(text)
         except InvalidUrn as error:
-            raise ThemisServerError(ErrorCode.INVALID_URN, error.detail, position=error.position) from None
+            raise invalid_urn(error) from None
 
     def path_values(self) -> list[str]:
         """Return the path parameters, decoded and checked against the spec."""

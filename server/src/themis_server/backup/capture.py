@@ -26,7 +26,6 @@ from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata import releases
 from themis_server.metadata.store import MetadataStore
@@ -35,7 +34,7 @@ from themis_server.statemachine.events import ChangeEvent
 from themis_server.storage import values
 from themis_server.timeseries.blocks import decode_block, encode_block, point_count
 from themis_server.timeseries.merging import take_points
-from themis_server.timeseries.rows import MULTI_SERIES, filter_row, series_of
+from themis_server.timeseries.rows import MULTI_SERIES, SERIES_MODEL, filter_row, series_of
 
 CHUNK_BYTES: Final = 2 << 20
 """Of uncompressed content; a single larger document gets a chunk of its own."""

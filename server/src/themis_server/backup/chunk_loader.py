@@ -31,12 +31,12 @@ from themis_server.gateway import run_loader
 from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.store import MetadataStore, Put
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
+from themis_server.timeseries.rows import SERIES_MODEL
 
 IDLE_S: Final = 20.0
 """A batch that gets no chunk for this long is loaded as it is: before the job of the restore takes over."""

@@ -17,7 +17,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.index_progress import SearchStatus
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
@@ -26,6 +25,7 @@ from themis_server.metadata.catalog_records import ChangeLog, Conversion, Conver
 from themis_server.metadata.store import Delete, Put
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.change_log import ORIGIN
+from themis_server.timeseries.rows import SERIES_MODEL
 
 _QUERIES_S: Final = 10.0
 """How long the originals stay for running queries. Writes wait meanwhile."""

@@ -20,10 +20,10 @@ from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.entity_runs import from_pages
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import Namespace
 from themis_server.storage import values
+from themis_server.timeseries.rows import SERIES_MODEL
 
 PAGE_ENTITIES: Final = 2000
 

@@ -9,7 +9,7 @@ from themis_server.files.piece_runs import Piece, PieceSource, write_piece
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.run_loader import RunLoader
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
+from themis_server.timeseries.rows import SERIES_MODEL
 
 
 class PieceIngestion:

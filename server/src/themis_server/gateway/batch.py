@@ -13,17 +13,18 @@ import msgspec
 
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found, invalid_urn
 from themis_server.gateway.batch_writes import INVALID_DOCUMENT, BatchWriter, WriteGroup
 from themis_server.gateway.bindings import batch_bindings
 from themis_server.gateway.commands import outcome_error
 from themis_server.gateway.context import RequestContext
+from themis_server.gateway.pacer import SLICE
 from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
 from themis_server.gateway.shards import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.urn_columns import UrnColumns
-from themis_server.gateway.write import Applied
+from themis_server.gateway.write import Applied, ItemResult
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
@@ -33,10 +34,6 @@ from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
 from themis_server.storage.placement import placement_key, placement_text
-
-SLICE: Final = 500
-"""Items between yields to the event loop: a batch may take 100 ms, and single reads must not wait for it."""
-
 
 _UUID_CHARACTERS: Final = 36
 
@@ -50,14 +47,6 @@ class WriteItem(msgspec.Struct, frozen=True):
     error: ThemisServerError | None = None
     name: str = ""
     """The name to store with the entity; if empty, it keeps the one it has."""
-
-
-class ItemResult(msgspec.Struct, frozen=True):
-    """The result of one write: its URN (normalized if valid), and a version or an error."""
-
-    urn: str
-    version: int
-    error: ThemisServerError | None
 
 
 ReadResult = tuple[str, bytes | None, ThemisServerError | None]
@@ -461,8 +450,3 @@ def _add_remote(
     items.positions.append(position)
     items.names.append(urn)
     items.places.append(collection.to_bytes(4) + uuid_to_bytes(uuid))
-
-
-def invalid_urn(error: InvalidUrn) -> ThemisServerError:
-    """Return the error for an invalid URN."""
-    return ThemisServerError(ErrorCode.INVALID_URN, str(error.detail), position=error.position)

@@ -19,7 +19,7 @@ from themis_server.gateway.entity_runs import check_entity
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.series.writer import MODEL, raw_points
+from themis_server.gateway.series.writer import raw_points
 from themis_server.gateway.validation import revision_of
 from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_key
@@ -27,6 +27,7 @@ from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block
 from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.points import Points
+from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 _WRITE_BYTES: Final = 64
@@ -131,7 +132,7 @@ class BulkLoader:
             write = Write(WriteOp.PUT, collection, uuid, document, self._expect, has_events, name)
             partition.room(partition.owner(uuid), len(document) + len(name) + _WRITE_BYTES).writes.append(write)
         if points:
-            if handle.collection.record.model != MODEL:
+            if handle.collection.record.model != SERIES_MODEL:
                 raise ValueError("only a time series collection can have points")
             await asyncio.to_thread(_add_points, partition, points)
 

@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence, Sized
 from itertools import accumulate
 from typing import Final
 
+SLICE: Final = 500
+"""Items between yields to the event loop: a batch may take 100 ms, and single reads must not wait for it."""
 _SLICE_BYTES: Final = 256 << 10
 _ITEM_BYTES: Final = 2 << 10
 """What an item costs whatever its size."""

@@ -66,6 +66,14 @@ def _all_bound_to(collection: Collection, writes: Iterable[Write]) -> list[Write
     ]
 
 
+class ItemResult(msgspec.Struct, frozen=True):
+    """The result of one write: its URN (normalized if valid), and a version or an error."""
+
+    urn: str
+    version: int
+    error: ThemisServerError | None
+
+
 class Applied(msgspec.Struct, frozen=True, gc=False):
     """A mutation that a shard has processed. Its precondition may have failed: see the outcome."""
 

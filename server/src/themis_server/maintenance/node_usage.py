@@ -19,7 +19,6 @@ from themis_server.errors import not_ready
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.policy import NodeState, Observation
@@ -33,6 +32,7 @@ from themis_server.shard.replica import Replica
 from themis_server.storage import keys
 from themis_server.storage.placement import slot_key, slot_of
 from themis_server.storage.table_files import TableFiles
+from themis_server.timeseries.rows import SERIES_MODEL
 
 USAGE: Final = "node.usage"
 SAMPLES: Final = 12

@@ -16,7 +16,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.series.writer import MODEL as SERIES_MODEL
 from themis_server.gateway.shards import Shards
 from themis_server.maintenance.point_usage import PointScan, PointUsage
 from themis_server.metadata.catalog import Catalog
@@ -28,6 +27,7 @@ from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import COLLECTIONS_MAX
 from themis_server.storage.placement import slot_key, slot_of
+from themis_server.timeseries.rows import SERIES_MODEL
 
 LOAD: Final = "node.load"
 _SAMPLE_EVERY_S: Final = 10.0

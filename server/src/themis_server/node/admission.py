@@ -8,19 +8,17 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import msgspec
 
 from themis_server.admission.limiter import INITIAL_SHARE
 from themis_server.admission.probes import LoopProbe, probing
 from themis_server.errors import ThemisServerError
+from themis_server.node.components import Components
 from themis_server.observability.metrics import set_total
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 SHARE: Final = "admission.share"
 JOB_OPERATIONS: Final = frozenset(

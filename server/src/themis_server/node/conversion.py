@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from themis_server.api.handlers.conversion import ConversionHandlers
 from themis_server.conversion.converter import Converter
@@ -14,9 +14,7 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.index_progress import SearchStatus
 from themis_server.maintenance.min_version import MinVersion
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
+from themis_server.node.components import Components
 
 
 class Conversions(NamedTuple):

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.admin.audit.cluster import ClusterAudit
 from themis_server.admin.audit.recorder import Recorder
@@ -19,13 +19,11 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
+from themis_server.node.components import Components
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.shard.index_sizes import IndexSizes
 from themis_server.shard.point_sizes import PointSizes
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 _SCOPES_WAIT_S: Final = 2.0
 _log = get_logger(__name__).limited()

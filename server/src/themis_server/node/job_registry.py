@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
+from themis_server.node.components import Components
 
 
 def build_registry(components: Components) -> JobRegistry:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
 
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.encryption.cluster import ClusterEncryption, LocalEncryption
@@ -13,12 +12,10 @@ from themis_server.admin.encryption.rewriting import FileOwners
 from themis_server.admin.encryption.rotation import DataKeyRotations, KeyRotator, PlaintextNode
 from themis_server.api.handlers.encryption import EncryptionHandlers
 from themis_server.jobs.registry import JobRegistry
+from themis_server.node.components import Components
 from themis_server.peer import Handler
 from themis_server.worker.bulk_pool import BulkPool
 from themis_server.worker.pool import WorkerPool
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 
 @dataclass(frozen=True)

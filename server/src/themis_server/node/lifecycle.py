@@ -43,6 +43,7 @@ from themis_server.node import descriptors, upgrade_gate
 from themis_server.node.admin_reset import AdminReset
 from themis_server.node.catalog_cleanup import clean_catalog
 from themis_server.node.cluster_gauges import ClusterSources
+from themis_server.node.components import Components
 from themis_server.node.driver_observer import DriverObserver
 from themis_server.node.enrollment import Enrollment
 from themis_server.node.external_store import EtcdService, check_store_kind, initial_groups, open_external_store
@@ -68,7 +69,7 @@ from themis_server.node.replication import ReplicationService
 from themis_server.node.reporter import NodeReporter
 from themis_server.node.request_limits import dispatch_limits
 from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
-from themis_server.node.services import Components, build_services, client_tls
+from themis_server.node.services import build_services, client_tls
 from themis_server.node.site import SiteComponents
 from themis_server.node.storage_jobs import storage_jobs
 from themis_server.node.stores import open_stores

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from themis_server.admin.rebalance.automatic import AutomaticRebalancer
 from themis_server.admin.rebalance.monitor import RebalanceMonitor
@@ -25,11 +25,9 @@ from themis_server.maintenance.shard_usage import UsageMeter
 from themis_server.maintenance.verify.replicas import ReplicaScans
 from themis_server.maintenance.verify.verifier import ShardVerifier
 from themis_server.metadata.rebalance.policy import Settings
+from themis_server.node.components import Components
 from themis_server.node.shard_sizes import ShardSizes
 from themis_server.peer import Handler
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 
 class Resharding(NamedTuple):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.schema_change_request import RequestParser
 from themis_server.api.handlers.schema_changes import SchemaChangeHandlers
@@ -12,12 +10,10 @@ from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.index_progress import SearchStatus
 from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.node.components import Components
 from themis_server.schema_changes.records import ChangeRecords
 from themis_server.schema_changes.resumer import SchemaChangeResumer
 from themis_server.schema_changes.steps import ChangeSteps
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 
 def build_schema_handlers(

@@ -10,13 +10,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from themis_server.admin.cluster import ClusterOperations, MetadataState
-from themis_server.admin.encryption.rewriting import Database
-from themis_server.admin.join_tokens import JoinTokens
-from themis_server.admin.node_status import StatusService
+from themis_server.admin.cluster import ClusterOperations
 from themis_server.admission.controller import AdmissionController
 from themis_server.admission.fair_share import FairSemaphore
-from themis_server.admission.probes import LoopProbe
 from themis_server.api.codec import DocumentRules, check_document
 from themis_server.api.document_requests import DocumentRequestParser
 from themis_server.api.edge import Edge
@@ -52,8 +48,6 @@ from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
-from themis_server.cache.entities import EntityCache
-from themis_server.clock import Clock
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataServices
@@ -88,18 +82,14 @@ from themis_server.files.spool import Spool
 from themis_server.files.staging import ImportJobs
 from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_broadcast import CatalogBroadcast
-from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.collection_changes import CollectionChanges
 from themis_server.gateway.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.local_state import LocalShards, LocalState, StateDatabase
-from themis_server.gateway.routing.cluster_health import ClusterHealth
-from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.local_state import LocalShards, LocalState
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
-from themis_server.gateway.shards import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
 from themis_server.jobs.registry import JobRegistry
@@ -107,13 +97,9 @@ from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
 from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.maintenance.expiry import ExpiryWriter
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.local_cache import LocalCache
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.node.access import AccessServices, build_access
 from themis_server.node.admission import AdmissionService
+from themis_server.node.components import Components
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
 from themis_server.node.job_metrics import watch_jobs
@@ -124,63 +110,18 @@ from themis_server.node.schema_changes import build_schema_handlers
 from themis_server.node.shard_jobs import build_shard_jobs
 from themis_server.node.transaction_metrics import watch_transactions
 from themis_server.node.upgrade_gate import gated
-from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
-from themis_server.observability.monitors import Monitors
 from themis_server.peer import Handler
 from themis_server.portability import machine_memory_bytes
-from themis_server.replication.views import GroupStatus
 from themis_server.security.client_port import client_port
 from themis_server.security.data_keys import DataKeys
-from themis_server.security.keyring import Keyring
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
-from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.step_sizes import StepSizes
-from themis_server.shard.write_hold import WriteHold
-from themis_server.storage.engine import ReadView
-from themis_server.worker.bulk_pool import BulkPool
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.pool import WorkerPool
 
 _log = get_logger(__name__).limited()
 _PART_BYTES_MAX: Final = 512 << 10
-
-
-@dataclass(frozen=True, kw_only=True)
-class Components:
-    """The components that the services are built on."""
-
-    config: Config
-    clock: Clock
-    topology: TopologyView
-    shards: Shards
-    catalog: Catalog
-    freshness: CatalogSync
-    store: MetadataStore
-    local: LocalCache
-    topology_manager: TopologyManager
-    standing: ClusterHealth
-    status: StatusService
-    groups: Callable[[], Awaitable[Sequence[GroupStatus]]]
-    node_calls: NodeCalls
-    tokens: JoinTokens
-    coordinator: Callable[[], str | None]
-    metadata: Callable[[], MetadataState]
-    why_not_ready: Callable[[], str | None]
-    why_not_caught_up: Callable[[], Awaitable[str | None]]
-    instruments: Instruments
-    monitors: Monitors
-    state: StateDatabase
-    keyring: Keyring | None
-    databases: Mapping[str, Database]
-    bulk: BulkPool
-    cache: EntityCache
-    take_view: Callable[[], ReadView]
-    hold: WriteHold
-    raft_probe: LoopProbe
-    step_sizes: StepSizes
-    ingestion: IngestionService
 
 
 @dataclass(frozen=True)

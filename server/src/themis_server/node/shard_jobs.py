@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from themis_server.admission.background import as_background
 from themis_server.gateway.catalog import CatalogChanges
@@ -13,11 +13,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.maintenance.index_builds import IndexBuildResumer, SearchBuilds
 from themis_server.maintenance.validations import ValidationResumer
+from themis_server.node.components import Components
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.schema_validation import SchemaScanner
-
-if TYPE_CHECKING:
-    from themis_server.node.services import Components
 
 _SCAN_PAUSE_MIN_S: Final = 0.002
 """Admission control decides on longer pauses."""

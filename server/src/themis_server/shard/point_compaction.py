@@ -26,9 +26,8 @@ from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.timeseries.compaction import CompactionStep, compaction_steps
 from themis_server.timeseries.retention import retained_from
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, bucket_of
+from themis_server.timeseries.rows import MULTI_SERIES, SERIES_MODEL, UUID_BYTES, bucket_of
 
-_MODEL: Final = "timeseries"
 _ROWS: Final = 256
 _ROWS_BYTES: Final = 4 << 20
 _WAIT_MS: Final = 600_000
@@ -49,7 +48,9 @@ class PointCompactor:
 
     async def run_once(self, now_ms: int) -> None:
         """Compact and expire points in the shards led here. Failures are retried on the next run."""
-        collections = [candidate for candidate in self._catalog.by_id.values() if candidate.record.model == _MODEL]
+        collections = [
+            candidate for candidate in self._catalog.by_id.values() if candidate.record.model == SERIES_MODEL
+        ]
         for collection in collections:
             for replica in list(self._replicas.by_group.values()):
                 view = replica.view

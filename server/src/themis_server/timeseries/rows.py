@@ -33,6 +33,8 @@ from themis_server.timeseries.columns import (
 from themis_server.timeseries.merging import sort_points
 from themis_server.timeseries.points import Column, Points
 
+SERIES_MODEL: Final = "timeseries"
+"""The model of the collections that have points."""
 UUID_BYTES: Final = 16
 MULTI_SERIES: Final = bytes(UUID_BYTES)
 """The series id in the key of a multi-series row."""

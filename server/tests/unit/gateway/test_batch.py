@@ -7,9 +7,10 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
-from themis_server.gateway.batch import ItemResult, ReadResult, WriteItem
+from themis_server.gateway.batch import ReadResult, WriteItem
 from themis_server.gateway.commands import ABSENT
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.write import ItemResult
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp

@@ -21,7 +21,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.reader import PointReader
-from themis_server.gateway.series.writer import MODEL, BeyondRetention, PointWriter, SeriesInput
+from themis_server.gateway.series.writer import BeyondRetention, PointWriter, SeriesInput
 from themis_server.security.rights import Principal
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
@@ -30,6 +30,7 @@ from themis_server.timeseries.matching import InvalidMatcher, compile_matchers, 
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
 from themis_server.timeseries.protobuf import InvalidMessage
+from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.worker.offload import OffloadLimitError, offload
 
 _NS_PER_MS: Final = 1_000_000
@@ -136,7 +137,7 @@ class AgentHandlers:
 
         async def append(measurement: str, series: Sequence[IncomingSeries]) -> None:
             try:
-                parse_prefix(f"urn:themis:{MODEL}:{namespace}:{measurement}:")
+                parse_prefix(f"urn:themis:{SERIES_MODEL}:{namespace}:{measurement}:")
                 await self._append(principal, namespace, measurement, series)
             except InvalidUrn:
                 reason = f"{measurement[:80]}: a measurement is the name of a collection, {_NAME_RULE}"
@@ -284,7 +285,7 @@ def _unreadable(detail: str) -> ThemisServerError:
 def check_database(name: str, parameter: str) -> None:
     """Raise invalid_parameter if a database or bucket cannot be a namespace."""
     try:
-        parse_prefix(f"urn:themis:{MODEL}:{name}:any:")
+        parse_prefix(f"urn:themis:{SERIES_MODEL}:{name}:any:")
     except InvalidUrn:
         detail = f"{parameter} names {name[:64]!r}; it must be the name of a namespace, {_NAME_RULE}"
         raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter=parameter)) from None

@@ -24,8 +24,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.api.transaction_operations import located, parse_operations
 from themis_server.config import Limits
-from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import invalid_urn
+from themis_server.errors import ErrorCode, ThemisServerError, invalid_urn
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import (

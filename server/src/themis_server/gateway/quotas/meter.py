@@ -20,7 +20,6 @@ from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.gateway.series.writer import MODEL
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.catalog_records import CopyState, Uniqueness
 from themis_server.metadata.indexes import NewIndex
@@ -32,6 +31,7 @@ from themis_server.shard.point_sizes import PointSizes
 from themis_server.shard.replica import Replica
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.placement import slot_of
+from themis_server.timeseries.rows import SERIES_MODEL
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -202,7 +202,7 @@ def _add_collection(wanted: _Wanted, collection: Collection) -> None:
     wanted.collections.extend([collection.id, *collection.log_ids])
     wanted.indexes.extend(map(part, collection.indexes))
     wanted.indexes.extend([part(index.index, "segments", index.dimensions) for index in collection.search_indexes])
-    if collection.record.model == MODEL:
+    if collection.record.model == SERIES_MODEL:
         wanted.time_series.append(collection.id)
     for index in collection.unique:
         if index.uniqueness == Uniqueness.HOLDS:

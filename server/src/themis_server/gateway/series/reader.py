@@ -16,11 +16,11 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.selection import SeriesSelector, Tags
 from themis_server.gateway.series.source import PointSource
-from themis_server.gateway.series.writer import MODEL
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.timeseries.memory import MemoryExceeded
 from themis_server.timeseries.points import Series
+from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 T = TypeVar("T")
@@ -130,10 +130,10 @@ def memory_errors(limit: int, setting: str = _QUERY_SETTING) -> Iterator[None]:
 
 def _require_model(collection: Collection) -> None:
     model = collection.record.model
-    if model != MODEL:
+    if model != SERIES_MODEL:
         raise ThemisServerError(
             ErrorCode.COLLECTION_MODEL_MISMATCH,
-            f"{collection.name!r} is a collection of model {model}, and only those of model {MODEL} have points: "
+            f"{collection.name!r} is a collection of model {model}, and only those of model {SERIES_MODEL} have points: "
             "create the collection with that model before its first write or index",
             model=model,
         )

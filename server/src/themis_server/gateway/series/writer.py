@@ -27,11 +27,10 @@ from themis_server.storage.placement import placement_text
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.retention import drop_expired, retained_from
-from themis_server.timeseries.rows import RawPoints, RowBuilder, Samples
+from themis_server.timeseries.rows import SERIES_MODEL, RawPoints, RowBuilder, Samples
 from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, iso_text
 
-MODEL: Final = "timeseries"
 _CACHED_MAX: Final = 100_000
 _SHARES_BYTES_MAX: Final = 16 << 20
 _SHARE_BYTES: Final = 200
@@ -146,7 +145,7 @@ class PointWriter:
             ThemisServerError: none or only some were written.
             msgspec.DecodeError: the tags are invalid, and nothing was written.
         """
-        prefix = UrnPrefix(MODEL, namespace, collection).text
+        prefix = UrnPrefix(SERIES_MODEL, namespace, collection).text
         context = msgspec.structs.replace(context, bindings=context.bindings or batch_bindings())
         handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
         days = handle.collection.record.options.points_retention_days

@@ -12,14 +12,13 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.downsampling import window_size_of
 from themis_server.gateway.series.executor import SeriesRequest
-from themis_server.gateway.series.writer import MODEL
 from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog_keys import collection_key
 from themis_server.metadata.catalog_records import CollectionOptions, DownsamplingRule
 from themis_server.metadata.store import FREES_SPACE, Put
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.grids import Calendar, InvalidWindow, Step, nominal_length, window_end
-from themis_server.timeseries.rows import DAY_NS
+from themis_server.timeseries.rows import DAY_NS, SERIES_MODEL
 
 _NS_PER_S: Final = 10**9
 _DEFAULT_INTERVAL_S: Final = (60, 3600)
@@ -47,7 +46,7 @@ def default_interval_s(every: Step) -> int:
 
 def sources_of(catalog: Catalog, namespace: str, into: str, rule: DownsamplingRule) -> list[Collection]:
     """Return the source of a rule, its source's source and so on; raises if one is missing or is the target."""
-    chain = [catalog.resolve(UrnPrefix(MODEL, namespace, rule.source))]
+    chain = [catalog.resolve(UrnPrefix(SERIES_MODEL, namespace, rule.source))]
     while chain[-1].name != into:
         earlier = chain[-1].record.downsampling
         source = None if earlier is None else catalog.collections[namespace].get(earlier.source)
@@ -86,7 +85,7 @@ async def prepare(catalog: Catalog, namespace: str, into: str, rule: Downsamplin
         raise ThemisServerError(ErrorCode.INVALID_BODY, str(error), pointer="") from None
     if problem := retention_problem(sources_of(catalog, namespace, into, rule)[0], rule, every):
         raise ThemisServerError(ErrorCode.INVALID_BODY, problem, pointer="/every")
-    prefix = UrnPrefix(MODEL, namespace, into)
+    prefix = UrnPrefix(SERIES_MODEL, namespace, into)
     if into not in catalog.collections[namespace]:
         try:
             await catalog.create_collection(prefix, CollectionOptions(), rule.created_ms)

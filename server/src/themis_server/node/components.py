@@ -1,0 +1,70 @@
+"""What a node has started before it builds its services."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from themis_server.admin.cluster import MetadataState
+from themis_server.admin.encryption.rewriting import Database
+from themis_server.admin.join_tokens import JoinTokens
+from themis_server.admin.node_status import StatusService
+from themis_server.admission.probes import LoopProbe
+from themis_server.cache.entities import EntityCache
+from themis_server.clock import Clock
+from themis_server.config import Config
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.local_state import StateDatabase
+from themis_server.gateway.routing.cluster_health import ClusterHealth
+from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.shards import Shards
+from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.local_cache import LocalCache
+from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.observability.instruments import Instruments
+from themis_server.observability.monitors import Monitors
+from themis_server.replication.views import GroupStatus
+from themis_server.security.keyring import Keyring
+from themis_server.shard.ingestion.service import IngestionService
+from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.write_hold import WriteHold
+from themis_server.storage.engine import ReadView
+from themis_server.worker.bulk_pool import BulkPool
+
+
+@dataclass(frozen=True, kw_only=True)
+class Components:
+    """The components that the services are built on."""
+
+    config: Config
+    clock: Clock
+    topology: TopologyView
+    shards: Shards
+    catalog: Catalog
+    freshness: CatalogSync
+    store: MetadataStore
+    local: LocalCache
+    topology_manager: TopologyManager
+    standing: ClusterHealth
+    status: StatusService
+    groups: Callable[[], Awaitable[Sequence[GroupStatus]]]
+    node_calls: NodeCalls
+    tokens: JoinTokens
+    coordinator: Callable[[], str | None]
+    metadata: Callable[[], MetadataState]
+    why_not_ready: Callable[[], str | None]
+    why_not_caught_up: Callable[[], Awaitable[str | None]]
+    instruments: Instruments
+    monitors: Monitors
+    state: StateDatabase
+    keyring: Keyring | None
+    databases: Mapping[str, Database]
+    bulk: BulkPool
+    cache: EntityCache
+    take_view: Callable[[], ReadView]
+    hold: WriteHold
+    raft_probe: LoopProbe
+    step_sizes: StepSizes
+    ingestion: IngestionService
