@@ -49,6 +49,15 @@ def sync_file(descriptor: int) -> None:
     os.fsync(descriptor)
 
 
+def sync_path(path: Path) -> None:
+    """Make a file, or the names in a directory, durable; raises `OSError`."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        sync_file(descriptor)
+    finally:
+        os.close(descriptor)
+
+
 def sync_data(descriptor: int) -> None:
     """Like `sync_file`, but may leave out the file's timestamps."""
     getattr(os, "fdatasync", sync_file)(descriptor)

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.backup.errors import AccessDeniedError, StorageError
-from themis_server.portability import sync_file
+from themis_server.portability import sync_file, sync_path
 
 _FOLDER_MODE: Final = 0o700
 _FILE_MODE: Final = 0o600
@@ -36,7 +36,7 @@ class FolderStorage:
                 partial.replace(target)
             finally:
                 partial.unlink(missing_ok=True)
-            _sync(target.parent)
+            sync_path(target.parent)
 
     def read(self, path: str) -> bytes | None:
         """Return a file, or None."""
@@ -56,7 +56,7 @@ class FolderStorage:
         with _reporting("delete", target), suppress(FileNotFoundError):
             target.unlink()
             if any(target.parent.iterdir()):
-                _sync(target.parent)
+                sync_path(target.parent)
             else:
                 target.parent.rmdir()
 
@@ -65,15 +65,7 @@ def _make_folder(folder: Path) -> None:
     if not folder.exists():
         _make_folder(folder.parent)
         folder.mkdir(_FOLDER_MODE, exist_ok=True)
-        _sync(folder.parent)
-
-
-def _sync(folder: Path) -> None:
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        sync_file(descriptor)
-    finally:
-        os.close(descriptor)
+        sync_path(folder.parent)
 
 
 @contextmanager

@@ -7,12 +7,11 @@ from collections.abc import Callable, Iterable
 from typing import Final, get_args
 
 from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.running_query import RunningQuery
+from themis_server.coordinator.running_query import ACTIVE_STATES, RunningQuery
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of
 from themis_server.query.routing import Strategy
 
-_ACTIVE_STATES: Final = ("waiting", "running", "idle")
 _FINAL_STATES: Final = ("ended", "failed", "stopped")
 
 
@@ -64,7 +63,7 @@ class QueryMetrics:
     def _update_gauges(self) -> None:
         queries = list(self._active())
         states = Counter([query.state for query in queries])
-        for state in _ACTIVE_STATES:
+        for state in ACTIVE_STATES:
             self._instruments.queries_now.labels(state).set(states[state])
         self._instruments.query_workers.set(self._workers())
         self._instruments.query_memory_bytes.set(sum([query.memory_bytes() for query in queries]))

@@ -37,7 +37,7 @@ from themis_server.worker.pool import WorkerPool
 Work: TypeAlias = Callable[[WorkerConnection], Coroutine[Any, Any, Outcome]]
 State: TypeAlias = Literal["waiting", "running", "idle", "ended", "failed", "stopped"]
 
-_ACTIVE_STATES: Final = ("waiting", "running", "idle")
+ACTIVE_STATES: Final = ("waiting", "running", "idle")
 _LOOKAHEAD_S: Final = 0.02
 """How long a batch is held back to learn whether it is the last."""
 
@@ -104,7 +104,7 @@ class RunningQuery:
     @property
     def is_active(self) -> bool:
         """Whether it may still produce new rows."""
-        return self.state in _ACTIVE_STATES
+        return self.state in ACTIVE_STATES
 
     @property
     def has_cursor(self) -> bool:

@@ -9,7 +9,6 @@ All functions here block on disk I/O.
 
 from __future__ import annotations
 
-import os
 import zlib
 from collections.abc import Iterable
 from contextlib import suppress
@@ -20,7 +19,7 @@ import msgspec
 
 from themis_server.derived.feed_position import FeedPosition
 from themis_server.indexes.derived_files import DerivedFiles, partial_path
-from themis_server.portability import sync_file
+from themis_server.portability import sync_path
 
 _CHECKSUM_BYTES: Final = 4
 _READ_BYTES: Final = 4 << 20
@@ -85,10 +84,10 @@ def write(files: DerivedFiles, file: Path, manifest: Manifest | IndexManifest) -
     with files.create(path) as stream:
         stream.write(zlib.crc32(encoded).to_bytes(_CHECKSUM_BYTES) + encoded)
         stream.flush()
-        sync(partial_path(path))
+        sync_path(partial_path(path))
     if isinstance(manifest, Manifest) and not file.exists():  # it was removed meanwhile
         remove(file)
-    sync(file.parent)
+    sync_path(file.parent)
 
 
 def remove(file: Path) -> None:
@@ -137,7 +136,7 @@ def scan_directory(files: DerivedFiles, folder: Path, form: str) -> dict[Path, M
 
 def seal(files: DerivedFiles, file: Path) -> int:
     """Fsync a new file and return its checksum; raises `OSError`."""
-    sync(file)
+    sync_path(file)
     return checksum_of(files, file)
 
 
@@ -148,15 +147,6 @@ def checksum_of(files: DerivedFiles, file: Path) -> int:
         while part := stream.read(_READ_BYTES):
             checksum = zlib.crc32(part, checksum)
     return checksum
-
-
-def sync(path: Path) -> None:
-    """Fsync a file or directory; raises `OSError`."""
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        sync_file(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def _manifest_path(file: Path) -> Path:

@@ -23,13 +23,13 @@ from typing import Final, NamedTuple, Protocol
 from msgspec.structs import replace
 
 from themis_server.derived import manifest
-from themis_server.indexes.columnar.column_file import UUID_BYTES
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import collection_stats
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 from themis_server.worker.column_messages import NOT_WRITTEN, DerivedFileInfo
 

@@ -51,6 +51,7 @@ from themis_server.shard.snapshot_intents import intent_floors
 from themis_server.shard.wire import LookupPart
 from themis_server.statemachine.intents import Intent
 from themis_server.storage.engine import BatchReader, CorruptionError
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import (
     colocated_id,
     placement_key,
@@ -61,7 +62,6 @@ from themis_server.storage.placement import (
 
 _SYNCED_WAIT_S: Final = 1.0
 """For write intents after a barrier. A busy node needs that long, but an unrelated one may be stuck for longer."""
-UUID_BYTES: Final = 16
 _FETCHED_BYTES_MAX: Final = 8 << 20
 _STRONG_READ: Final = ReadRequirement(collections=())
 _collection: Final = lru_cache(1 << 14)(Collection)

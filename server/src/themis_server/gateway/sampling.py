@@ -13,6 +13,7 @@ from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.scan import Scanner
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.storage import values
+from themis_server.storage.keys import UUID_BYTES
 
 FIELDS_MAX: Final = 500
 _RANGES: Final = 4
@@ -21,7 +22,6 @@ _DEPTH_MAX: Final = 4
 _MEMBERS_MAX: Final = 20
 """Array elements examined."""
 ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
-_UUID_BYTES: Final = 16
 _KINDS: Final = {
     type(None): "null", bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object",
 }  # fmt: skip
@@ -48,7 +48,7 @@ async def sample_fields_of(scanner: Scanner, handle: CollectionHandle, count: in
 async def _sample(scanner: Scanner, handle: CollectionHandle, count: int) -> tuple[int, list[Field]]:
     found: dict[bytes, bytes] = {}
     for place in range(_RANGES):
-        after = bytes([256 * place // _RANGES]).ljust(_UUID_BYTES, b"\0") if place else None
+        after = bytes([256 * place // _RANGES]).ljust(UUID_BYTES, b"\0") if place else None
         wanted = (count - len(found)) // (_RANGES - place)
         if wanted:
             found |= (await scanner.page(handle, after, wanted)).entities

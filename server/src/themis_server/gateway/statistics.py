@@ -30,6 +30,7 @@ from themis_server.shard.replica import Replica
 from themis_server.statemachine import collection_stats
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, TooManyTombstones
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.placement import placement_key
 
@@ -45,7 +46,6 @@ _PAIR_BYTES: Final = 200
 _GROWTH_MAX: Final = 0.1
 _SHARDS_MAX: Final = 8
 _DIVE_SPANS_MAX: Final = 16
-_UUID_BYTES: Final = 16
 _UUID_END: Final = 1 << 128
 _DENSITY_MAX: Final = 16
 """Uuids that are this many times closer together than random ones are taken to be ordered by time."""
@@ -213,7 +213,7 @@ def _sample_of(replica: Replica, collection: int, count: int, bytes_max: int) ->
         return first
 
     def after(position: int) -> list[Pair]:
-        return replica.page(collection, min(position, _UUID_END - 1).to_bytes(_UUID_BYTES), 1, bytes_max)[0]
+        return replica.page(collection, min(position, _UUID_END - 1).to_bytes(UUID_BYTES), 1, bytes_max)[0]
 
     while beyond := after(start + width):
         width = (int.from_bytes(beyond[0][0]) - start) * 3 // 2

@@ -7,7 +7,6 @@ hard links to the database files. It takes little space at first, and grows as t
 
 from __future__ import annotations
 
-import os
 import shutil
 from pathlib import Path
 
@@ -17,7 +16,7 @@ from themis_server.metadata.topology import Topology
 from themis_server.node.encryption import CHECKPOINT_PREFIX
 from themis_server.node.stores import Stores
 from themis_server.observability.log import get_logger
-from themis_server.portability import sync_file
+from themis_server.portability import sync_path
 from themis_server.security.private_files import write_private
 from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
@@ -61,14 +60,14 @@ def _write_checkpoint(stores: Stores, data_path: Path, checkpoint: Path) -> None
     stores.state.checkpoint(partial / "data")  # state first: the log may be ahead of the state, but not behind it
     stores.log.checkpoint(partial / "raft")
     shutil.copyfile(data_path / _IDENTITY, partial / _IDENTITY)
-    _sync(partial / _IDENTITY)
+    sync_path(partial / _IDENTITY)
     if (keyring := stores.keyring) is not None:
         write_private(partial / keyring.path.name, keyring.path.read_bytes())
     _keep_files(data_path, partial)
-    _sync(partial)
+    sync_path(partial)
     remove_checkpoints(data_path)
     partial.rename(checkpoint)
-    _sync(data_path)
+    sync_path(data_path)
 
 
 def _keep_files(data_path: Path, partial: Path) -> None:
@@ -78,12 +77,12 @@ def _keep_files(data_path: Path, partial: Path) -> None:
         if source.is_dir():
             shutil.copytree(source, target)
             for file in target.iterdir():
-                _sync(file)
+                sync_path(file)
         elif source.exists():
             shutil.copy(source, target)
         else:
             continue
-        _sync(target)
+        sync_path(target)
 
 
 def remove_checkpoints(data_path: Path) -> None:
@@ -91,11 +90,3 @@ def remove_checkpoints(data_path: Path) -> None:
     for checkpoint in data_path.glob(f"{CHECKPOINT_PREFIX}*"):
         shutil.rmtree(checkpoint, ignore_errors=True)
         _log.info("upgrade.way_back.removed", path=str(checkpoint))
-
-
-def _sync(path: Path) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        sync_file(descriptor)
-    finally:
-        os.close(descriptor)

@@ -6,6 +6,7 @@ LETs of hidden variables, whose names begin with `#`.
 
 from __future__ import annotations
 
+from typing import Final
 from typing import Literal as OneOf
 
 import msgspec
@@ -15,6 +16,10 @@ class Node(msgspec.Struct, frozen=True, tag=True, kw_only=True):
     """Base class of all nodes. `at` is a character offset into the query text."""
 
     at: int = 0
+
+
+MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+"""The comparison operator that gives the same result with its operands swapped."""
 
 
 # Expressions

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Any
 
+from themis_server.indexes.secondary.entries import value_at
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.planner.steps import Parameter
@@ -39,7 +40,7 @@ def _problem(run: Run, search: VectorSearch, expected: int | None) -> str | None
     for page in run.store.scan(search.collection):
         for (value,) in read(page):
             has_documents = True
-            dimension = _dimension(_value_at(value, search.path[1:]))
+            dimension = _dimension(value_at(value, search.path[1:]))
             if dimension and expected in (None, dimension):
                 return None
             other = dimension or other
@@ -53,12 +54,6 @@ def _problem(run: Run, search: VectorSearch, expected: int | None) -> str | None
             "use an attribute that holds an array of numbers"
         )
     return None
-
-
-def _value_at(value: Any, path: Sequence[str]) -> Any:
-    for name in path:
-        value = value.get(name) if isinstance(value, dict) else None
-    return value
 
 
 def _dimension_of(node: Node, params: Mapping[str, Any]) -> int | None:

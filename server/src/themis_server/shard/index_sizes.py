@@ -28,11 +28,11 @@ from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.storage import attributes, keys, ownership, values
 from themis_server.storage.engine import EngineError, ReadView
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.placement import row_placement
 
-_UUID_BYTES: Final = 16
-ENTRY_OVERHEAD_BYTES: Final = len(keys.index_prefix(0, 0, 0)) + _UUID_BYTES
+ENTRY_OVERHEAD_BYTES: Final = len(keys.index_prefix(0, 0, 0)) + UUID_BYTES
 _SEGMENT_ROW_BYTES: Final = 56
 _DIMENSION_BYTES: Final = 3
 SCANNED_MAX: Final = 50_000
@@ -189,7 +189,7 @@ def _measure(view: ReadView, group: int, part: IndexPart) -> _MeasuredIndexSize:
     pairs = _sample(view, keys.entity_range(group, part.collection), stats, *limits)
     if owned.has_foreign_rows:
         pairs = [pair for pair in pairs if row_placement(pair[0]) in owned.ranges] or pairs
-    sample = {key[-_UUID_BYTES:]: stored for key, stored in pairs}
+    sample = {key[-UUID_BYTES:]: stored for key, stored in pairs}
     estimate = _size_for(part, sample) * stats.entities // max(len(sample), 1)
     rows += max(min(stats.entities, SCANNED_MAX), bytes_of(pairs) // _BYTES_PER_ROW if is_text else 0)
     return measured(max(estimate, scanned_bytes), rows)
@@ -203,10 +203,10 @@ def _sample(
     if stats.entities <= limit and stats.size_bytes <= bytes_max:
         return view.page(start, end, limit, bytes_max)
     bounds = [key for key, _ in view.scan(start, end, 1)] + view.last_keys(start, end, 1)
-    low, high = [int.from_bytes(key[-_UUID_BYTES:]) for key in bounds]
+    low, high = [int.from_bytes(key[-UUID_BYTES:]) for key in bounds]
     pairs = []
     for step in range(_SAMPLE_RANGES):
-        uuid = (low + (high - low) * step // _SAMPLE_RANGES).to_bytes(_UUID_BYTES)
+        uuid = (low + (high - low) * step // _SAMPLE_RANGES).to_bytes(UUID_BYTES)
         pairs += view.page(start + uuid, end, limit // _SAMPLE_RANGES, bytes_max // _SAMPLE_RANGES)
     return pairs
 

@@ -67,6 +67,7 @@ from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import ChecksumKeys, MoveResult
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, TooManyTombstones, ViewLost
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import STEP, PagedReader
 from themis_server.storage.view_pages import ViewPages
@@ -102,7 +103,6 @@ ScanningT = TypeVar("ScanningT", bound=PagePart | PointsPart | LookupPart | Feed
 
 _NO_FEED_PAGE: Final = feed_reads.FeedPage([], FeedCursor(0, 0))
 _COLLECTION_BYTES: Final = 4
-_UUID_BYTES: Final = 16
 _PARTS_AT_ONCE: Final = 2
 """Yield to the event loop after this many parts of a request."""
 
@@ -454,7 +454,7 @@ class LocalHost:
         """Remove collections from shards."""
 
         async def drop(replica: Replica, part: DropPart) -> DropResult:
-            await _all([replica.drop_collection(collection) for collection in part.collections])
+            await run_all([replica.drop_collection(collection) for collection in part.collections])
             return DropResult()
 
         return await self._each_write(request, drop)
@@ -484,7 +484,7 @@ class LocalHost:
                     outcome_unknown("the write was not committed in time; it may still take effect")
                 )
 
-        await _all([write_part(at, part) for at, part in enumerate(request.parts)])
+        await run_all([write_part(at, part) for at, part in enumerate(request.parts)])
         return [done for done in results if done is not None]
 
     # Request validation
@@ -557,10 +557,11 @@ def _uuids_within(replica: Replica, part: LookupPart) -> tuple[bytes | None, lis
             replica.engine, replica.group, part.collection, part.index, part.spans, part.count_max
         )
     found = lookup_keys(replica.engine, [replica.group], part.collection, part.index, part.spans, part.count_max)
-    return None if found is None else b"".join([key[-_UUID_BYTES:] for key in found]), None
+    return None if found is None else b"".join([key[-UUID_BYTES:] for key in found]), None
 
 
-async def _all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
+async def run_all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
+    """Run coroutines concurrently. A single one needs no task."""
     if len(coroutines) == 1:
         await coroutines[0]
     elif coroutines:

@@ -13,7 +13,8 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.wire import POINTS_KEY_BYTES, PointsPart
 from themis_server.storage import keys
 from themis_server.storage.engine import require_short_scan
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES
+from themis_server.storage.keys import UUID_BYTES
+from themis_server.timeseries.rows import MULTI_SERIES
 
 _ROW_BYTES: Final = 256
 _DAY_BYTES: Final = 4096

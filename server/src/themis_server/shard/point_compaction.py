@@ -23,10 +23,10 @@ from themis_server.statemachine.points import DELETED
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
 from themis_server.storage.engine import ReadView, ViewLost
-from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage.keys import METADATA_GROUP, UUID_BYTES
 from themis_server.timeseries.compaction import CompactionStep, compaction_steps
 from themis_server.timeseries.retention import retained_from
-from themis_server.timeseries.rows import MULTI_SERIES, SERIES_MODEL, UUID_BYTES, bucket_of
+from themis_server.timeseries.rows import MULTI_SERIES, SERIES_MODEL, bucket_of
 
 _ROWS: Final = 256
 _ROWS_BYTES: Final = 4 << 20

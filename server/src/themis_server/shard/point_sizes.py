@@ -19,8 +19,9 @@ from themis_server.shard.wire import POINTS_KEY_BYTES
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import EngineError, Reader, ReadView
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import placement_key
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, series_of
+from themis_server.timeseries.rows import MULTI_SERIES, series_of
 
 _SMALL_BYTES: Final = 1 << 20
 _BYTES_PER_S: Final = 10 << 20

@@ -12,7 +12,8 @@ from themis_server.statemachine.command import PointRow
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Reader, require_short_scan
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, CorruptPoints, check, filter_row
+from themis_server.storage.keys import UUID_BYTES
+from themis_server.timeseries.rows import MULTI_SERIES, CorruptPoints, check, filter_row
 
 _SEEK_SERIES_MAX: Final = 50
 """Up to this many series are looked up individually; for more, buckets are scanned."""

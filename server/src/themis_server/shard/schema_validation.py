@@ -28,6 +28,7 @@ from themis_server.statemachine.command import SetSchema, encode_command
 from themis_server.statemachine.rules import SCHEMAS
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
+from themis_server.storage.keys import UUID_BYTES
 
 FIRST_MAX: Final = 100
 """How many violating documents are listed."""
@@ -40,7 +41,6 @@ _RESCAN_S: Final = 5.0
 """A collection with violations is rescanned after this long, if it has been written to."""
 _STEP_WAIT_S: Final = 0.1
 _INTENT_POLL_S: Final = 0.01
-_UUID_BYTES: Final = 16
 
 
 class _Scan(msgspec.Struct):
@@ -187,7 +187,7 @@ def _read_page(state: Reader, start: bytes, end: bytes) -> tuple[list[tuple[byte
     """Return the first uuids and documents of a range, and their stored size."""
     page, size = [], 0
     for key, stored in state.scan(start, end, _ENTITIES):
-        page.append((key[-_UUID_BYTES:], values.document_of(stored)))
+        page.append((key[-UUID_BYTES:], values.document_of(stored)))
         size += len(stored)
         if size >= _BYTES:
             break

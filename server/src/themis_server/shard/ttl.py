@@ -32,7 +32,7 @@ from themis_server.shard.replicas import Replicas
 from themis_server.shard.worklist import Worklist
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
-from themis_server.storage.keys import after_prefix
+from themis_server.storage.keys import UUID_BYTES, after_prefix
 
 TTL: Final = "ttl"
 _STEP_ENTRIES: Final = 200
@@ -42,7 +42,6 @@ _PAUSE_PER_SKIPPED_MS: Final = 0.5
 """A sweep that skipped many entries is repeated less often, which bounds its share of the CPU."""
 _SKIPS_PER_REFUSAL: Final = 20
 """A refused delete costs about as much as this many skipped entries."""
-_UUID_BYTES: Final = 16
 _YEAR: Final = re.compile(r"\s*\+?\d{4}", re.ASCII)
 """Date functions parse "30" and "12-05-30" as dates in antiquity; such strings must not expire a document."""
 _PADDED_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
@@ -133,11 +132,11 @@ def _advance(sweep: _Sweep, state: Reader, prefix: bytes, span: Span, before_ms:
         previous = None
         for key, _ in state.scan(prefix + sweep.cursor, prefix + span.end, left):
             left -= 1
-            entry = key[len(prefix) : -_UUID_BYTES]
+            entry = key[len(prefix) : -UUID_BYTES]
             sweep.cursor = key[len(prefix) :] + b"\0"
             text = decode_string(entry)
             if text is None or _is_due(text, before_ms):
-                found.append(key[-_UUID_BYTES:])
+                found.append(key[-UUID_BYTES:])
                 continue
             sweep.skipped += 1
             if _PADDED_DAY.match(text) and text[:10] > last_day:

@@ -25,9 +25,9 @@ from themis_server.statemachine.record_pools import EVICTIONS_PER_WRITE, POOL_ID
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import PlacementKey, placement_hashes
 
-_UUID_BYTES = 16
 _UUID = Struct("16s")
 
 
@@ -76,7 +76,7 @@ def hashes_of(stored: bytes) -> list[int]:
 def are_valid(stored: Iterable[bytes]) -> bool:
     """Whether records from another shard can be stored; raises if one cannot be decoded."""
     records = map(_decoder.decode, stored)
-    return all([len(one.pool) in (0, POOL_ID_BYTES) and not len(one.uuids) % _UUID_BYTES for one in records])
+    return all([len(one.pool) in (0, POOL_ID_BYTES) and not len(one.uuids) % UUID_BYTES for one in records])
 
 
 def parts_within(ranges: HashRanges, rows: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
@@ -85,7 +85,7 @@ def parts_within(ranges: HashRanges, rows: Sequence[tuple[bytes, bytes]]) -> lis
     within = iter(ranges.contains_each(placement_hashes(b"".join([record.uuids for record in records]))))
     parts = []
     for (key, stored), record in zip(rows, records, strict=True):
-        wanted = list(islice(within, len(record.uuids) // _UUID_BYTES))
+        wanted = list(islice(within, len(record.uuids) // UUID_BYTES))
         if not any(wanted):
             continue
         if not record.batch or all(wanted):
@@ -99,7 +99,7 @@ def parts_within(ranges: HashRanges, rows: Sequence[tuple[bytes, bytes]]) -> lis
 
 
 def _split(uuids: bytes) -> list[PlacementKey]:
-    return [PlacementKey(uuids[at : at + _UUID_BYTES]) for at in range(0, len(uuids), _UUID_BYTES)]
+    return [PlacementKey(uuids[at : at + UUID_BYTES]) for at in range(0, len(uuids), UUID_BYTES)]
 
 
 def merged(own: Record, other: Record) -> Record:

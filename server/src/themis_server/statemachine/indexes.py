@@ -23,10 +23,10 @@ from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import BackfillIndex, SetIndexes
 from themis_server.storage import attributes, keys
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.keys import UUID_BYTES
 
 PROVISIONAL: Final = 1
 """The revision of indexes that a bulk load sets before the catalog has them; any of the catalog is greater."""
-_UUID_BYTES: Final = 16
 _BACKFILL_BYTES: Final = 4 << 20
 """A `BackfillIndex` step ends early once it has read this many bytes."""
 
@@ -64,9 +64,9 @@ class _ActiveIndex:
                 document[name] = value
         if KEY in names:
             for (key, stored), document in zip(entities, documents, strict=True):
-                document[KEY] = document_key(key[-_UUID_BYTES:], stored)
+                document[KEY] = document_key(key[-UUID_BYTES:], stored)
         return [
-            (prefix + entry + key[-_UUID_BYTES:], value)
+            (prefix + entry + key[-UUID_BYTES:], value)
             for (key, stored), document in zip(entities, documents, strict=True)
             for value in [covering_value(stored) if covering_value else b""]
             for entry in entries(document)
@@ -196,7 +196,7 @@ class IndexMaintainer:
         indexed, unusual = self._indexed.get(collection, _NO_INDEXES), entities
         rows: dict[bytes, bytes | None] = {}
         if (write := indexed.write_plain) is not None:
-            unusual = [(key, stored) for key, stored in entities if not write(key[-_UUID_BYTES:], None, stored, rows)]
+            unusual = [(key, stored) for key, stored in entities if not write(key[-UUID_BYTES:], None, stored, rows)]
         for active in indexed.indexes:
             if left := entities if active in indexed.others else unusual:
                 rows.update(active.rows_of(left))
@@ -258,7 +258,7 @@ class IndexMaintainer:
         pending_before = len(pending)
         if (write_plain := _writer([target])) is not None:
             others = [
-                (key, stored) for key, stored in batch if not write_plain(key[-_UUID_BYTES:], None, stored, pending)
+                (key, stored) for key, stored in batch if not write_plain(key[-UUID_BYTES:], None, stored, pending)
             ]
         if others:
             pending.update(target.rows_of(others))
@@ -266,7 +266,7 @@ class IndexMaintainer:
         if len(batch) < command.entities and size < _BACKFILL_BYTES:
             target.built = IndexState(target.built.index, COMPLETE)
         elif batch:
-            target.built = IndexState(target.built.index, batch[-1][0][-_UUID_BYTES:] + b"\0")
+            target.built = IndexState(target.built.index, batch[-1][0][-UUID_BYTES:] + b"\0")
         layout = msgspec.structs.replace(
             self._layouts[collection], built=tuple([active.built for active in indexed.indexes])
         )

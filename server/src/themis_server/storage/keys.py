@@ -67,8 +67,10 @@ _INDEX = struct.Struct(">cHIH")
 _SHARDLESS = struct.Struct(">cIH")
 _POINTS = struct.Struct(">cHII16sQ")
 
+UUID_BYTES = 16
+"""The length of the uuid with which an entity key or an index entry ends."""
 ENTITY_PREFIX_BYTES = 7
-ENTITY_KEY_BYTES = ENTITY_PREFIX_BYTES + 16
+ENTITY_KEY_BYTES = ENTITY_PREFIX_BYTES + UUID_BYTES
 METADATA_REVISION_KEY = b"R"
 METADATA_PREFIX = b"K"
 METADATA_GROUP = 0

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator
 from itertools import chain
 from typing import Final
 
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import KeyReader, Pair, entities_at, values_within
 
 _OVERHEAD_BYTES: Final = 200
 """The memory of a buffered entity beyond its stored form."""
 _FILL: Final = 0.95
 """Windows are sized for this share of the buffer, since the next entities may be larger than the last."""
-_UUID_BYTES: Final = 16
 
 
 def read_ahead(
@@ -47,5 +47,5 @@ def _take(batches: Iterator[list[bytes] | None], keys: int) -> Iterator[list[byt
 
 def _entities(reader: KeyReader, keys: list[bytes], buffer: dict[bytes, bytes | None]) -> Iterable[Pair]:
     """Take a batch out of the buffer, or read it again if the buffer lacks any of it."""
-    pairs = [(key[-_UUID_BYTES:], stored) for key in keys if (stored := buffer.pop(key, None)) is not None]
+    pairs = [(key[-UUID_BYTES:], stored) for key in keys if (stored := buffer.pop(key, None)) is not None]
     return pairs if len(pairs) == len(keys) else entities_at(reader, keys)

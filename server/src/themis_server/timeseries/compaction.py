@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import decode_block, encode_block, point_count
 from themis_server.timeseries.merging import merge_points
 from themis_server.timeseries.points import Points
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, decode_rows
+from themis_server.timeseries.rows import MULTI_SERIES, decode_rows
 
 _GROWTH: Final = 2
 """A block is recompressed only when the new points are at least half its size, which bounds write amplification."""

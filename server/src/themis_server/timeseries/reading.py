@@ -10,12 +10,13 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_fields, decode_block
 from themis_server.timeseries.columns import narrow_column
 from themis_server.timeseries.memory import points_bytes
 from themis_server.timeseries.merging import merge_points, within
 from themis_server.timeseries.points import Points
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, decode_rows, head_of, row_fields, series_of
+from themis_server.timeseries.rows import MULTI_SERIES, decode_rows, head_of, row_fields, series_of
 
 CHUNK_BYTES: Final = 2 << 20
 _BUCKET_BYTES: Final = 4

@@ -17,6 +17,7 @@ import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.columns import (
     DTYPES,
     Kind,
@@ -35,7 +36,6 @@ from themis_server.timeseries.points import Column, Points
 
 SERIES_MODEL: Final = "timeseries"
 """The model of the collections that have points."""
-UUID_BYTES: Final = 16
 MULTI_SERIES: Final = bytes(UUID_BYTES)
 """The series id in the key of a multi-series row."""
 DAY_NS: Final = 86_400 * 10**9

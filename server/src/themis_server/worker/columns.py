@@ -18,7 +18,6 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.column_file import (
-    UUID_BYTES,
     BytesArray,
     CardinalityExceeded,
     ColumnFile,
@@ -38,6 +37,7 @@ from themis_server.query.store import (
     ReadStored,
 )
 from themis_server.storage import keys
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import STEP, KeyReader, values_at
 from themis_server.worker.channel import Channel
 from themis_server.worker.column_messages import (

@@ -11,12 +11,12 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.query.indexing.extractor import EntryExtractor
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.worker.messages import IndexReport
 from themis_server.worker.snapshot import Snapshot
 
 _SAMPLES_MAX: Final = 10
 """At most this many documents with wrong entries are named in a report."""
-_UUID_BYTES: Final = 16
 
 Hashes = npt.NDArray[np.int64]
 
@@ -34,7 +34,7 @@ def verify_index(snapshot: Snapshot, collection: int, index: int) -> IndexReport
         for wrong, read in ((absent, shard_entries.expected), (extra, shard_entries.actual)):
             if len(wrong) and len(samples) < _SAMPLES_MAX:
                 searched = set(wrong.tolist())
-                samples += [entry[-_UUID_BYTES:] for entry in read() if hash(entry) in searched][:_SAMPLES_MAX]
+                samples += [entry[-UUID_BYTES:] for entry in read() if hash(entry) in searched][:_SAMPLES_MAX]
     uuids = list(dict.fromkeys(samples))[:_SAMPLES_MAX]
     return IndexReport(len(snapshot.shards), documents, entries, missing, surplus, uuids)
 

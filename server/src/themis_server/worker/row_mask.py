@@ -7,10 +7,10 @@ from typing import Any, Final, TypeVar
 
 import numpy as np
 
-from themis_server.indexes.columnar.column_file import UUID_BYTES
 from themis_server.indexes.segments import Keys, Part, Segment, key_array, key_list
 from themis_server.query.execution.tie_breakers import tie_order
 from themis_server.query.store import SearchFilter
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.worker.columns import MergedColumns
 
 T = TypeVar("T")

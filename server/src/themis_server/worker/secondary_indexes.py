@@ -18,6 +18,7 @@ from themis_server.indexes.secondary.lookup import (
 )
 from themis_server.indexes.secondary.ordered import OrderedEntries
 from themis_server.storage import keys
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import PagedReader, Pair, batch_at, paged, values_at
 from themis_server.storage.read_ahead import read_ahead
 from themis_server.worker.read_progress import Page, ReadProgress
@@ -26,7 +27,6 @@ _BATCH_MAX: Final = 256
 _FIRST_EQUAL_BATCH: Final = 64
 _EXCERPTS_BYTES_MAX: Final = 32 << 20
 """The most covering data to buffer; beyond it the documents are fetched in small batches."""
-_UUID_BYTES: Final = 16
 SORTED_ENTRIES_MAX: Final = 200_000
 
 Pairs = list[tuple[bytes, bytes]]
@@ -102,7 +102,7 @@ class IndexReader:
                 for page in self._state.scan(prefix + span.start, prefix + span.end):
                     bytes_left -= sum([len(excerpt) for _, excerpt in page])
                     found.update(
-                        {key_prefix + key[-_UUID_BYTES:]: excerpt if bytes_left > 0 else b"" for key, excerpt in page}
+                        {key_prefix + key[-UUID_BYTES:]: excerpt if bytes_left > 0 else b"" for key, excerpt in page}
                     )
                     if len(wanted) + len(found) > left:
                         return None
@@ -113,7 +113,7 @@ class IndexReader:
         uncovered = values_at(self._state, [key for key, excerpt in excerpts if not excerpt])
         for key, excerpt in excerpts:
             if stored := excerpt or next(uncovered):
-                yield key[-_UUID_BYTES:], stored
+                yield key[-UUID_BYTES:], stored
 
     def _matches_max(self, collection: int, part_max: float) -> int:
         return max(int(part_max * self.document_count(collection)), MATCHES_ALWAYS_ALLOWED)

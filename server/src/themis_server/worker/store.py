@@ -34,6 +34,7 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import RelevanceFormula
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.channel import Channel
@@ -71,7 +72,6 @@ _FETCHES_PER_SNAPSHOT: Final = 64
 """Opening a snapshot costs less than this many requests to the node."""
 _SPANS_MAX: Final = 50
 """Index spans per remote request, which then blocks that node's event loop for at most 2 ms."""
-_UUID_BYTES: Final = 16
 _MEMORY_PER_KEY: Final = 1024
 
 
@@ -298,10 +298,8 @@ class NodeStore:
         self, snapshot: Snapshot | None, collection: Collection, local_keys: Sequence[bytes], remote_uuids: bytes
     ) -> Iterator[Sequence[tuple[bytes, bytes]]]:
         """Read local entities by storage key and remote ones by uuid, merged in uuid order."""
-        keys = {key[-_UUID_BYTES:]: key for key in local_keys}
-        uuids = sorted(
-            {*keys, *[remote_uuids[at : at + _UUID_BYTES] for at in range(0, len(remote_uuids), _UUID_BYTES)]}
-        )
+        keys = {key[-UUID_BYTES:]: key for key in local_keys}
+        uuids = sorted({*keys, *[remote_uuids[at : at + UUID_BYTES] for at in range(0, len(remote_uuids), UUID_BYTES)]})
         for start in range(0, len(uuids), _FETCH_BATCH):
             batch = uuids[start : start + _FETCH_BATCH]
             remote = [uuid for uuid in batch if uuid not in keys]

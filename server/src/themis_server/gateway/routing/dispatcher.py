@@ -18,9 +18,9 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Awaitable, Callable, Coroutine, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, Final, Generic, TypeVar
+from typing import Final, Generic, TypeVar
 
 from themis_server.clock import Clock
 from themis_server.errors import (
@@ -40,6 +40,7 @@ from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
 from themis_server.shard.host import ShardHost
 from themis_server.shard.leadership import current_terms
+from themis_server.shard.local import run_all
 from themis_server.shard.read_guard import Level, SnapshotRef
 from themis_server.shard.wire import Failure, ShardRequest
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -171,7 +172,7 @@ class Dispatcher:
             for subset in self._sliced(group)
         ]
         tasks += [self._retry({}, subset, operation, deadline_s, rounds) for subset in self._sliced(unassigned)]
-        await _run_all(tasks)
+        await run_all(tasks)
         for job in jobs:
             if job.error is not None and job.in_doubt:
                 # A later attempt was rejected, but the outcome of an earlier one is unknown.
@@ -240,7 +241,7 @@ class Dispatcher:
                 budget_s = min(budget_s, timeout_s)
             timed_out = await self._send_hedged(node_id, level, jobs, operation, max(budget_s, 0.001)) or timed_out
 
-        await _run_all([visit(node_id, level, jobs) for (node_id, level), jobs in by_node.items()])
+        await run_all([visit(node_id, level, jobs) for (node_id, level), jobs in by_node.items()])
         return timed_out
 
     def _to_retry(self, jobs: Iterable[Job[P, R]], operation: Operation[P, R], deadline_s: float) -> list[Job[P, R]]:
@@ -503,10 +504,3 @@ def _is_less_informative(new: Rejected, old: ThemisServerError | None) -> bool:
         return True
     old_ms, new_ms = old.fields.get("lag_ms"), new.fields.get("lag_ms")
     return isinstance(old_ms, int) and (not isinstance(new_ms, int) or new_ms >= old_ms)
-
-
-async def _run_all(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
-    if len(coroutines) == 1:
-        await coroutines[0]
-    elif coroutines:
-        await asyncio.gather(*coroutines)

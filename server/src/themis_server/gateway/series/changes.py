@@ -14,9 +14,10 @@ from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import PointsPart
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_span
 from themis_server.timeseries.ranges import Ranges, covering
-from themis_server.timeseries.rows import MULTI_SERIES, UUID_BYTES, bucket_of, row_span
+from themis_server.timeseries.rows import MULTI_SERIES, bucket_of, row_span
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 PAGE_BYTES: Final = 512 << 10

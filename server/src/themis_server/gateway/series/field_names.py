@@ -18,11 +18,12 @@ import numpy as np
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.source import PointSource
 from themis_server.shard.wire import PointsResult
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_fields, point_count
 from themis_server.timeseries.merging import within
 from themis_server.timeseries.points import Column, Points, Series
 from themis_server.timeseries.reading import read_bucket
-from themis_server.timeseries.rows import DAY_NS, MULTI_SERIES, UUID_BYTES, row_fields, row_point_count, start_of
+from themis_server.timeseries.rows import DAY_NS, MULTI_SERIES, row_fields, row_point_count, start_of
 
 _ROW_BYTES_MIN: Final = 200
 """Of a row in AQL. A bounded search covers every result that would fit into memory as an array."""

@@ -133,7 +133,8 @@ def _require_model(collection: Collection) -> None:
     if model != SERIES_MODEL:
         raise ThemisServerError(
             ErrorCode.COLLECTION_MODEL_MISMATCH,
-            f"{collection.name!r} is a collection of model {model}, and only those of model {SERIES_MODEL} have points: "
+            f"{collection.name!r} is a collection of model {model}, "
+            f"and only those of model {SERIES_MODEL} have points: "
             "create the collection with that model before its first write or index",
             model=model,
         )

@@ -26,9 +26,9 @@ from themis_server.indexes.secondary.entries import Field, Index, IndexCondition
 from themis_server.lru import LruCache
 from themis_server.shard.read_guard import Consistency
 from themis_server.storage import values
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 from themis_server.timeseries.postings import TagPostings, series_bytes
-from themis_server.timeseries.rows import UUID_BYTES
 
 SERIES_MAX: Final = 100_000
 POSTINGS_BYTES_MAX: Final = 64 << 20

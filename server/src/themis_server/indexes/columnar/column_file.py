@@ -23,9 +23,9 @@ import numpy.typing as npt
 from themis_server.indexes.columnar.packed_references import PACKED, PackedReferences, ReferencePacker
 from themis_server.indexes.paths import PathReader
 from themis_server.storage import exact_json
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 
-UUID_BYTES: Final = 16
 _ALIGNMENT: Final = 8
 _LENGTH_BYTES: Final = 8
 _VALUE_BYTES: Final = 128

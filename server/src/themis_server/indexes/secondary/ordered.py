@@ -20,6 +20,7 @@ from themis_server.indexes.secondary.entries import FIELDS_MAX, IndexRanges, Sca
 from themis_server.indexes.secondary.key_encoding import invert, is_scalar_encoding, leading_values
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_count, document_key, shard_keys
 from themis_server.storage import keys
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import PagedReader
 
 _BATCH_MAX: Final = 256
@@ -32,11 +33,10 @@ _SHORT_TIE: Final = 8
 _TIES_MAX: Final = 10_000
 _DENSE_SHARE: Final = 10
 """If one in so many documents of a shard matches, trying them in turn is cheaper than sorting their entries."""
-_UUID_BYTES: Final = 16
 _ENTRY_AT: Final = len(keys.index_prefix(0, 0, 0))
-_ENTRY: Final = slice(_ENTRY_AT, -_UUID_BYTES)
+_ENTRY: Final = slice(_ENTRY_AT, -UUID_BYTES)
 _entry_and_uuid: Final = itemgetter(slice(_ENTRY_AT, None))
-_uuid: Final = itemgetter(slice(-_UUID_BYTES, None))
+_uuid: Final = itemgetter(slice(-UUID_BYTES, None))
 
 
 class _TooManyEntriesError(Exception):

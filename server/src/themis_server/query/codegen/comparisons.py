@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from themis_server.query.execution.operators import ValueSet
 from themis_server.query.planner.steps import Parameter
-from themis_server.query.tree import Array, Binary, Literal, Node, Quantified
+from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 from themis_server.query.values.timestamps import other_lengths, other_or_midnight_lengths
@@ -37,7 +37,6 @@ _FUNCTIONS: Final = {
     "..": "span_array",
 }
 _WITH_RUN: Final = frozenset({"<", "<=", ">", ">=", "+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
-_MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 _KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
 _PLAIN: Final = frozenset({"+", "-", "*"})
 _SHORT: Final = re.compile(r"\d{1,15}(\.\d{1,15})?")
@@ -50,11 +49,11 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
     operator, left, right = node.operator, node.left, node.right
     if operator in ("&&", "||"):
         return _short_circuit(write, operator, left, right)
-    if operator in _MIRRORED and (_constant_kind(left) is None or _constant_kind(right) is None):
+    if operator in MIRRORED and (_constant_kind(left) is None or _constant_kind(right) is None):
         if _constant_kind(right) is not None:
             return _with_constant(write, operator, left, right)
         if _constant_kind(left) is not None:
-            return _with_constant(write, _MIRRORED[operator], right, left)
+            return _with_constant(write, MIRRORED[operator], right, left)
     if operator in ("IN", "NOT IN") and isinstance(right, Array):
         literals = [item.value for item in right.items if isinstance(item, Literal)]
         if len(literals) == len(right.items) and not any(map(other_or_midnight_lengths, literals)):
@@ -63,7 +62,7 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
         return _membership(write, operator, left, right)
     if operator in _PLAIN:
         return _arithmetic(write, operator, left, right)
-    if operator in _MIRRORED:
+    if operator in MIRRORED:
         (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: short-circuiting would skip the second assignment.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
@@ -124,7 +123,7 @@ def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
     compare = _FUNCTIONS[node.operator]
     if node.operator in _WITH_RUN:
         compare = f"partial({compare}, run)"
-    elif node.operator in _MIRRORED:
+    elif node.operator in MIRRORED:
         compare = f"partial(checked_equality, run, {compare})"
     return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {compare})"
 

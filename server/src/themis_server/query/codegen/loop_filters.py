@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
-from typing import Final
 
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.steps import Filter, Parameter, Step, Variable
-from themis_server.query.tree import Attribute, Binary, Literal, Node
-
-_MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+from themis_server.query.tree import MIRRORED, Attribute, Binary, Literal, Node
 
 
 def leading_comparisons(variable: Variable, later: Sequence[Step]) -> Iterator[tuple[str, str, Node]]:
@@ -18,12 +15,12 @@ def leading_comparisons(variable: Variable, later: Sequence[Step]) -> Iterator[t
     for step in takewhile(lambda one: isinstance(one, Filter), later):
         assert isinstance(step, Filter)
         for condition in conjuncts(step.condition):
-            if not isinstance(condition, Binary) or condition.operator not in _MIRRORED:
+            if not isinstance(condition, Binary) or condition.operator not in MIRRORED:
                 return
             left, right = condition.left, condition.right
             operator: str = condition.operator
             if isinstance(right, Attribute):
-                left, right, operator = right, left, _MIRRORED[operator]
+                left, right, operator = right, left, MIRRORED[operator]
             if not isinstance(left, Attribute) or not isinstance(right, Literal | Parameter):
                 return
             if not isinstance(left.of, Variable) or left.of.id != variable.id:

@@ -8,6 +8,7 @@ from typing import Any, Final, Literal, TypeAlias
 from themis_server.query.execution.documents import DocumentReader, FieldReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair
 
 EdgeProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
@@ -16,7 +17,6 @@ EdgeProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
 SizedDocument: TypeAlias = tuple[Any, int]
 """A document (null if it no longer exists) and its approximate size in bytes."""
 
-UUID_BYTES: Final = 16
 _VALUE_BYTES: Final = 64
 _RETAINED_BYTES_MAX: Final = 16 << 20
 """Scanned documents are retained up to this size; beyond it they are fetched again on demand."""

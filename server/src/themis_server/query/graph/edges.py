@@ -11,19 +11,14 @@ import numpy.typing as npt
 
 from themis_server.query.execution.documents import FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeList, Hop
-from themis_server.query.graph.edge_documents import (
-    UUID_BYTES,
-    EdgeAttributes,
-    EdgeDocuments,
-    EdgeProjection,
-    SizedDocument,
-)
+from themis_server.query.graph.edge_documents import EdgeAttributes, EdgeDocuments, EdgeProjection, SizedDocument
 from themis_server.query.graph.endpoints import EndpointInterner
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import IdArray
 from themis_server.query.planner.graph_options import EdgeWeight
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _NUMBERS: Final = frozenset({int, float})

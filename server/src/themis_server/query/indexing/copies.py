@@ -22,14 +22,14 @@ from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import Index
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.storage import values
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import PREFIX_BYTES
 
 WHOLE_BYTES_MAX: Final = 64 << 10
 """A larger document gets a partial copy."""
 
-_UUID_BYTES: Final = 16
 _UUID_AT: Final = len(b'{"_id":"')
-_VERSION_AT: Final = _UUID_AT + 2 * _UUID_BYTES
+_VERSION_AT: Final = _UUID_AT + 2 * UUID_BYTES
 _VERSION_END: Final = _VERSION_AT + 16
 _MEMBERS_AT: Final = _VERSION_END + len(b'",')
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -66,7 +66,7 @@ class CopyExtractor:
         found = self._entries.field_values(orjson.loads(document))
         if not found or found[0][0] is None:
             return None
-        own = digest_of(found[0][:1])[:PREFIX_BYTES] + blake2b(uuid, digest_size=_UUID_BYTES - PREFIX_BYTES).digest()
+        own = digest_of(found[0][:1])[:PREFIX_BYTES] + blake2b(uuid, digest_size=UUID_BYTES - PREFIX_BYTES).digest()
         if len(document) <= WHOLE_BYTES_MAX and not self._is_partial:
             return Copy(own, uuid, document, True)
         members = _members(document)

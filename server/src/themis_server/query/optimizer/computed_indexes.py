@@ -22,7 +22,7 @@ from themis_server.query.indexing.evaluation import compile_tree
 from themis_server.query.indexing.expressions import attributes_of, parse_expression
 from themis_server.query.optimizer.implication import implies
 from themis_server.query.optimizer.index_fields import absent_value, attribute_path
-from themis_server.query.optimizer.predicates import MIRRORED, NEGATED, NULL, binary, operands
+from themis_server.query.optimizer.predicates import NEGATED, NULL, binary, operands
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.optimizer.simplification import Constants, Simplifier
 from themis_server.query.planner.analysis import used_variables
@@ -38,7 +38,7 @@ from themis_server.query.planner.steps import (
     Unnest,
     Variable,
 )
-from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Name, Node, Unary
+from themis_server.query.tree import MIRRORED, Array, Attribute, Binary, Call, Literal, Name, Node, Unary
 from themis_server.query.walk import children, map_children, nodes
 from themis_server.storage.exact_json import ExactFloat
 

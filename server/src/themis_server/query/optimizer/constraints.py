@@ -17,7 +17,6 @@ from themis_server.query.execution.arithmetic_bounds import OPERATIONS_MAX
 from themis_server.query.execution.intervals import INTERVALS_MAX
 from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
 from themis_server.query.optimizer.predicates import (
-    MIRRORED,
     NULL,
     binary,
     bound_to,
@@ -43,6 +42,7 @@ from themis_server.query.planner.steps import (
     Variable,
 )
 from themis_server.query.tree import (
+    MIRRORED,
     Array,
     Attribute,
     Binary,

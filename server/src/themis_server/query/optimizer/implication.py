@@ -14,13 +14,13 @@ from typing import Any, Final
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import field_text, parse_expression, paths_in
 from themis_server.query.optimizer.index_fields import expression_text
-from themis_server.query.optimizer.predicates import MIRRORED, NEGATED, NULL, binary, operands
+from themis_server.query.optimizer.predicates import NEGATED, NULL, binary, operands
 from themis_server.query.optimizer.satisfiability import TRUE, Atom, Formula, Junction, is_satisfiable
 from themis_server.query.optimizer.simplification import Constants
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.conversions import FormLiteral, converted, unconverted
 from themis_server.query.planner.steps import Parameter, Variable
-from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Ternary, Unary
+from themis_server.query.tree import MIRRORED, Array, Attribute, Binary, Call, Literal, Node, Ternary, Unary
 from themis_server.query.values.casts import to_bool
 from themis_server.query.walk import nodes
 

@@ -7,12 +7,12 @@ from itertools import groupby, takewhile
 
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_ranges import constrains_indexed_field
-from themis_server.query.optimizer.predicates import MIRRORED, binary, joined, substituted
+from themis_server.query.optimizer.predicates import binary, joined, substituted
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import conjuncts, defined_variables, is_infallible, is_pure, used_variables
 from themis_server.query.planner.conversions import converted, split_conversion
 from themis_server.query.planner.steps import Collect, Compute, Filter, Scan, Step, Unnest, Variable
-from themis_server.query.tree import Attribute, Binary, Call, Current, Expansion, Match, Node
+from themis_server.query.tree import MIRRORED, Attribute, Binary, Call, Current, Expansion, Match, Node
 
 
 def add_implied_filters(steps: Steps) -> Steps:

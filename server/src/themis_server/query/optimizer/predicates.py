@@ -25,8 +25,6 @@ from themis_server.query.tree import (
 from themis_server.query.walk import NodeT, map_children
 
 NULL: Final = Literal(value=None)
-MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
-"""The comparison that holds with the operands exchanged."""
 _OPPOSITES: Final = {"==": "!=", "<": ">=", ">": "<=", "IN": "NOT IN", "LIKE": "NOT LIKE", "=~": "!~"}
 NEGATED: Final = _OPPOSITES | {opposite: operator for operator, opposite in _OPPOSITES.items()}
 """Values are totally ordered, null included, so every comparison has an exact opposite."""

@@ -7,11 +7,22 @@ from typing import Final, NamedTuple
 from typing import Literal as OneOf
 
 from themis_server.query.functions.registry import FUNCTIONS
-from themis_server.query.optimizer.predicates import MIRRORED
 from themis_server.query.planner.analysis import only_reads
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Block, Compute, Filter, Limit, Parameter, Unnest, Variable
-from themis_server.query.tree import Array, Binary, Bind, Call, Expansion, Index, Literal, Node, Ternary, Unary
+from themis_server.query.tree import (
+    MIRRORED,
+    Array,
+    Binary,
+    Bind,
+    Call,
+    Expansion,
+    Index,
+    Literal,
+    Node,
+    Ternary,
+    Unary,
+)
 from themis_server.query.walk import children, nodes
 
 UseKind = OneOf["all", "first", "last", "at least", "any value", "length", "distinct", "MIN", "MAX"]

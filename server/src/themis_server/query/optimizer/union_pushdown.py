@@ -15,14 +15,14 @@ from msgspec.structs import replace
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.predicate_pushdown import can_copy, warns_by_row
-from themis_server.query.optimizer.predicates import MIRRORED, substituted, substituted_in
+from themis_server.query.optimizer.predicates import substituted, substituted_in
 from themis_server.query.optimizer.scans import Steps
 from themis_server.query.planner.analysis import defined_variables, free_variables, only_reads, used_variables
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import warnings_fail
 from themis_server.query.planner.steps import Block, Compute, Filter, Loop, Result, Scan, Subplan, Unnest, Variable
 from themis_server.query.planner.variables import VariableAllocator
-from themis_server.query.tree import Array, Attribute, Binary, Call, Literal, Node, Spread, Unary
+from themis_server.query.tree import MIRRORED, Array, Attribute, Binary, Call, Literal, Node, Spread, Unary
 from themis_server.query.values.canonical import Form, inner_form
 from themis_server.query.walk import children, map_children
 

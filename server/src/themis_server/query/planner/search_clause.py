@@ -25,6 +25,7 @@ from themis_server.query.planner.document_paths import path_of, stored_path_name
 from themis_server.query.planner.steps import Parameter, Variable
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
+    MIRRORED,
     Array,
     Binary,
     Bind,
@@ -43,10 +44,9 @@ from themis_server.query.tree import (
 from themis_server.query.walk import map_children
 
 _SCORERS: Final = ("BM25", "TFIDF")
-_MIRRORED: Final = {"==": "==", "!=": "!=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
 _TERM_PREDICATES: Final = ("STARTS_WITH", "LIKE", "IN_RANGE")
 """Predicates that apply to each term of a string."""
-_COMPARISONS: Final = frozenset({*_MIRRORED, "IN", "NOT IN", "LIKE", "NOT LIKE"})
+_COMPARISONS: Final = frozenset({*MIRRORED, "IN", "NOT IN", "LIKE", "NOT LIKE"})
 _UNSUPPORTED: Final = ("NGRAM_MATCH", "MINHASH_MATCH", "OFFSET_INFO")
 _TYPES: Final = {"string": "IS_STRING", "numeric": "IS_NUMBER", "bool": "IS_BOOL", "nested": "IS_ARRAY"}
 
@@ -156,11 +156,11 @@ class SearchTranslator:
                 count = None if node.count is None else self._resolve(node.count)
                 return msgspec.structs.replace(node, operator="IN", left=left, right=terms, count=count)
             return self._unanalyzed(node, (left, right), context)
-        if _is_searchable(right, context.variable, left) and operator in _MIRRORED:
-            left, right, operator = right, left, _MIRRORED[operator]  # type: ignore[assignment]
+        if _is_searchable(right, context.variable, left) and operator in MIRRORED:
+            left, right, operator = right, left, MIRRORED[operator]  # type: ignore[assignment]
         if operator not in _COMPARISONS:
             return self._resolve(node)
-        if not _is_searchable(left, context.variable, right if operator in _MIRRORED else None):
+        if not _is_searchable(left, context.variable, right if operator in MIRRORED else None):
             return self._unanalyzed(node, (left, right), context)
         if operator in ("==", "!="):
             terms = self._sought(left, right, context._replace(counts=context.counts and operator == "=="))

@@ -10,9 +10,8 @@ from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrde
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.transactions.pending import OverlayEntries
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, paged
-
-_UUID_BYTES = 16
 
 
 class Overlay:
@@ -68,7 +67,7 @@ class Overlay:
         """Apply the overlay to the documents with entries in some spans."""
         by_number = {index.number: index for index in indexes}
         entries = [one for number, spans in ranges for span in spans for one in self._in_span(by_number[number], span)]
-        own = dict(self._in_scan_order({entry[-_UUID_BYTES:] for entry in entries}))
+        own = dict(self._in_scan_order({entry[-UUID_BYTES:] for entry in entries}))
         return self._merge(pages, own, self._replaced_so_far(), () if self.leading is None else list(own))
 
     def _replaced_so_far(self) -> Callable[[bytes], bool]:
@@ -123,7 +122,7 @@ class Overlay:
         by_number, fixed_bytes = {index.number: index for index in indexes}, iter(order.fixed_bytes)
         runs = [(by_number[number], span, next(fixed_bytes)) for number, spans in ranges for span in spans]
         ties = {
-            entry[-_UUID_BYTES:]: tie_of(entry[fixed:-_UUID_BYTES], order.descending)[0]
+            entry[-UUID_BYTES:]: tie_of(entry[fixed:-UUID_BYTES], order.descending)[0]
             for index, span, fixed in runs
             for entry in self._in_span(index, span)
         }
@@ -156,7 +155,7 @@ class Overlay:
         entries = {number: _entries(self._indexes[number][0], uuid, stored) for number in numbers}
         return min(
             [
-                tie_of(entry[fixed:-_UUID_BYTES], order.descending)
+                tie_of(entry[fixed:-UUID_BYTES], order.descending)
                 for index, span, fixed in runs
                 for entry in entries[index.number]
                 if span.start <= entry < span.end

@@ -9,14 +9,12 @@ later operation it sees no documents and yields the same rows again.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Final
 
 from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.pending_write import PendingWrite
-
-_UUID_BYTES: Final = 16
+from themis_server.storage.keys import UUID_BYTES
 
 
 class Remainder:
@@ -91,5 +89,5 @@ class Remainder:
             self.only = postponed
         else:
             self.rows_max -= rows - len(self._gaps)
-            self.done.update(bytes(finished[at : at + _UUID_BYTES]) for at in range(0, len(finished), _UUID_BYTES))
+            self.done.update(bytes(finished[at : at + UUID_BYTES]) for at in range(0, len(finished), UUID_BYTES))
         return not postponed

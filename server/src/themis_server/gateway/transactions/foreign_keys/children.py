@@ -17,7 +17,7 @@ from themis_server.schema.cascades import OnDelete
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import LookupPart
 from themis_server.storage import values
-from themis_server.storage.keys import after_prefix
+from themis_server.storage.keys import UUID_BYTES, after_prefix
 
 _SPANS_MAX: Final = 512
 """In one request to a shard."""
@@ -26,7 +26,6 @@ _ENTRIES_MAX: Final = 2048
 _FIRST_COUNT: Final = 4
 """Steps begin small and double, because one child is enough to restrict a delete."""
 _CANDIDATES_MAX: Final = 512
-_UUID_BYTES: Final = 16
 
 Reader = Callable[[Sequence[bytes]], Awaitable[list[bytes | None]]]
 
@@ -135,10 +134,10 @@ async def candidates(
             if result.by_span is None:
                 raise IndexNotReady(key)
             for cursor, uuids in compress(zip(taken, result.by_span, strict=True), result.by_span):
-                starts = range(0, len(uuids), _UUID_BYTES)
-                found += [(cursor.parent, prefix + uuids[at : at + _UUID_BYTES]) for at in starts]
+                starts = range(0, len(uuids), UUID_BYTES)
+                found += [(cursor.parent, prefix + uuids[at : at + UUID_BYTES]) for at in starts]
                 if len(starts) == count:
-                    rest = Span(cursor.entry + uuids[-_UUID_BYTES:] + b"\0", cursor.span.end)
+                    rest = Span(cursor.entry + uuids[-UUID_BYTES:] + b"\0", cursor.span.end)
                     queue.append(cursor._replace(span=rest))
         count *= 2
         while found:
