@@ -22,7 +22,6 @@ from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.query_routing import MeasuredRouting, measure, predict
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.spill_quota import SpillQuota
-from themis_server.coordinator.statistics_requests import read_statistics
 from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
@@ -35,6 +34,7 @@ from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.snapshots.manager import Lease
+from themis_server.gateway.statistics import QueryStatistics
 from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
@@ -43,6 +43,7 @@ from themis_server.query.constraints import Child, Constraints, Requirements
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
+from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.storage.engine import CorruptionError, EngineError
@@ -80,7 +81,7 @@ from themis_server.worker.messages import (
     WatchSearchIndex,
     make_reply,
 )
-from themis_server.worker.statistics_messages import StatisticsRequest
+from themis_server.worker.statistics_messages import CollectionSummary, DiveRequest, SampleRequest, StatisticsRequest
 from themis_server.worker.write_messages import (
     ChangesRequest,
     ChildrenRequest,
@@ -206,7 +207,7 @@ class QueryDataService:
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._children: AsyncIterator[list[Child]] | None = None
-        statistics = partial(read_statistics, services.gateway.statistics.for_query(reads.shard_map))
+        statistics = partial(_read_statistics, services.gateway.statistics.for_query(reads.shard_map))
         self._handlers: Mapping[type[Request], Callable[[Any], Awaitable[object]]] = {
             FindCollection: self._find,
             ListCollections: self._list,
@@ -567,3 +568,16 @@ class QueryDataService:
             if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
                 self._record_written(sum([write.op != WriteOp.CHECK for write in request.writes]))
             return result
+
+
+async def _read_statistics(
+    statistics: QueryStatistics, request: StatisticsRequest
+) -> CollectionSummary | Sample | RangeEstimate:
+    """Return the reply to a request. The query has resolved the collection, and so may read it."""
+    collection = request.collection
+    await statistics.load(collection)
+    if isinstance(request, DiveRequest):
+        return statistics.index_entries(collection, request.ranges)
+    if isinstance(request, SampleRequest):
+        return Sample(statistics.sample(collection).pairs)
+    return CollectionSummary(statistics.documents(collection), statistics.incomplete_indexes(collection))

@@ -92,6 +92,7 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
+from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
@@ -103,7 +104,6 @@ from themis_server.node.components import Components
 from themis_server.node.conversion import build_conversions
 from themis_server.node.governance import build_governance
 from themis_server.node.job_metrics import watch_jobs
-from themis_server.node.job_registry import build_registry
 from themis_server.node.key_management import build_key_management
 from themis_server.node.resharding import build_resharding
 from themis_server.node.schema_changes import build_schema_handlers
@@ -176,7 +176,7 @@ def build_services(components: Components) -> Services:
         components.shards,
         clock,
         write_limits,
-        jobs=build_registry(components),
+        jobs=_build_job_registry(components),
         ingestion=components.ingestion,
         response_bytes_max=limits.batch_response_bytes_max,
         request_timeout_s=limits.request_timeout_s,
@@ -537,3 +537,16 @@ def client_tls(http: Http, keys: DataKeys | None = None) -> ssl.SSLContext | Non
         return client_port(http, lambda reason: _log.warning("http.tls_failed", reason=reason), keys)
     except TlsFilesError as error:
         raise StartRefusedError(str(error)) from error
+
+
+def _build_job_registry(components: Components) -> JobRegistry:
+    """Build the registry without kinds of jobs; each is registered where it is built."""
+    topology = components.topology
+    membership = Membership(
+        components.config.node.id,
+        components.coordinator,
+        is_member=lambda node_id: topology.current.node(node_id) is not None,
+        is_down=lambda node_id: components.standing.report(node_id) is None,
+    )
+    pacer = components.shards.routing.pacer
+    return JobRegistry(components.store, components.catalog, membership, pacer, components.clock)

@@ -30,7 +30,6 @@ from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
-from themis_server.gateway.transactions.write_sizes import chunks_within, command_bytes
 from themis_server.gateway.validation import document_after, validate_put
 from themis_server.gateway.write import bound_to
 from themis_server.metadata.catalog import Collection
@@ -57,6 +56,8 @@ _READ_BYTES_MAX: Final = 256 << 20
 _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
 _LEASE_BYTES_PER_MS: Final = 4096
+_ENTRY_BYTES: Final = 48
+"""What a write adds to a command besides its document and name."""
 _YIELD_EVERY: Final = 200
 _catalog_revision: Final = attrgetter("handle.catalog_revision")
 
@@ -592,3 +593,21 @@ def too_large(what: str, limit: int) -> ThemisServerError:
         f"the transaction {what} (limit {limit}); nothing was written, so split it into smaller ones",
         limit=limit,
     )
+
+
+def command_bytes(writes: Iterable[Write]) -> int:
+    """Return about how much some writes add to a command."""
+    return sum([len(write.document) + len(write.name) + _ENTRY_BYTES for write in writes])
+
+
+def chunks_within(writes: Iterable[Write], bytes_max: int) -> list[list[Write]]:
+    """Divide writes, in order, into at least one chunk. Only a single write may exceed the limit."""
+    chunks: list[list[Write]] = [[]]
+    size = 0
+    for write in writes:
+        size += (added := len(write.document) + len(write.name) + _ENTRY_BYTES)
+        if size > bytes_max and chunks[-1]:
+            chunks.append([])
+            size = added
+        chunks[-1].append(write)
+    return chunks

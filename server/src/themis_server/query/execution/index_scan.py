@@ -409,3 +409,21 @@ def count_lookups(run: Run, pages: Iterable[Sequence[Pair]]) -> Iterator[Sequenc
     for page in pages:
         run.stats.documents_looked_up += len(page)
         yield page
+
+
+class LookupBudget:
+    """What the lookups of one test may still cost, in documents scanned."""
+
+    def __init__(self, run: Run, documents: int) -> None:
+        self._run = run
+        self.left = documents
+
+    def spend(self, look_up: Callable[[], bool]) -> bool:
+        """Return the result of a lookup, and deduct its cost."""
+        stats = self._run.stats
+        before = stats.documents_read
+        found = look_up()
+        self.left -= PROBE_COST + stats.documents_read - before
+        if self.left <= 0:
+            self._run.report_change("gave up the semi-join for the whole subquery")
+        return found
