@@ -48,7 +48,7 @@ _decode: Final = msgspec.json.Decoder(_Body).decode
 
 
 class OverloadGuard:
-    """Event loop only."""
+    """Limits the concurrency of data requests while the node is overloaded. Event loop only."""
 
     def __init__(
         self, waiting_max: int, instruments: Instruments, tenant_of: Callable[[Principal, str], Tenant]

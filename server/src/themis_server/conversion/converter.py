@@ -37,7 +37,7 @@ _encode: Final = msgspec.json.Encoder().encode
 
 
 class Converter:
-    """Event loop only."""
+    """Advances the conversion of a namespace from one recorded state to the next. Event loop only."""
 
     def __init__(
         self,

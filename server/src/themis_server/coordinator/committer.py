@@ -439,7 +439,11 @@ def _has_error(results: Iterable[Applied | ThemisServerError], codes: Container[
 
 
 def _placeholders(items: Sequence[Item], positions: Mapping[int, int]) -> Placeholders:
-    """Return those that the documents may hold; raises schema_changed if a new unique index would claim one."""
+    """Map the revision placeholders of a commit to the entities whose new versions replace them.
+
+    Raises:
+        ThemisServerError: schema_changed, if a unique index created since the evaluation would store a placeholder.
+    """
     placeholders = Placeholders({b"%d" % number: items[at].entity_key for number, at in positions.items()})
     for item in items:
         handle, write = item.handle, item.write

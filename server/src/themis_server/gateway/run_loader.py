@@ -45,7 +45,7 @@ T = TypeVar("T")
 
 
 class RunLoader:
-    """Event loop only."""
+    """Loads entities into the shards of a new collection as sorted runs. Event loop only."""
 
     def __init__(self, gateway: Gateway, *, ingests_small_runs: bool = False) -> None:
         self._ingests_small_runs = ingests_small_runs

@@ -34,7 +34,7 @@ _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class JobRegistry:
-    """Event loop only."""
+    """Starts, adopts and steers the jobs of a node. Event loop only."""
 
     def __init__(
         self,

@@ -34,7 +34,7 @@ _DESCRIBED_MAX: Final = 3
 
 
 class ChangeSteps:
-    """Event loop only."""
+    """Advances schema changes from one recorded state to the next. Event loop only."""
 
     def __init__(
         self, gateway: Gateway, changes: CatalogChanges, records: ChangeRecords, searches: SearchStatus, clock: Clock

@@ -35,7 +35,7 @@ _decode: Final = msgspec.json.Decoder(_Batch).decode
 
 
 class DetachedExecution:
-    """Event loop only."""
+    """Runs one detached query as a job, and records its progress and outcome. Event loop only."""
 
     def __init__(
         self, query: RunningQuery, request_digest: bytes, rows: StoredRows, node_id: str, now_s: Callable[[], float]

@@ -60,7 +60,7 @@ class _UndoIndex:
 
 
 class SnapshotLister:
-    """Event loop only."""
+    """Reads the pages of a listing as of an offset of the change log. Event loop only."""
 
     def __init__(self, scanner: Scanner, logs: ChangeLogs) -> None:
         self._scanner = scanner

@@ -39,7 +39,7 @@ _Change = tuple[Requirements, Document | None, Document | None]
 
 
 class ConstraintInspector:
-    """Event loop only."""
+    """Answers a query's questions about unique indexes and foreign keys, without effect. Event loop only."""
 
     def __init__(
         self, catalog_sync: CatalogSync, retrier: Retrier, shards: Shards, service: TransactionService

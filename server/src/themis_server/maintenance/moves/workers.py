@@ -51,7 +51,7 @@ LIMITS: Final = WorkerLimits()
 
 
 class MoveWorkers:
-    """Event loop only."""
+    """Writes the sorted runs of moves in bulk workers, and has shards ingest them. Event loop only."""
 
     def __init__(
         self,

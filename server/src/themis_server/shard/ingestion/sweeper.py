@@ -21,7 +21,7 @@ class _Retained(NamedTuple):
 
 
 class Sweeper:
-    """Event loop only."""
+    """Removes this node's runs and loads that no replica needs any more. Event loop only."""
 
     def __init__(self, context: IngestionContext, stager: Stager) -> None:
         self._context = context

@@ -33,7 +33,7 @@ def payload_of(root: bytes, version: int) -> dict[str, str | int]:
 
 
 class CascadeResumer(Resumer):
-    """Event loop only."""
+    """Resumes and cancels the large deletes that the catalog records. Event loop only."""
 
     kind = "cascade"
     affinity = Affinity.CLUSTER
