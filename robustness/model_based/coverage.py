@@ -79,7 +79,7 @@ PATHS: Final = (
     _probe("inline scatter-gather", "coordinator.inline_scatter:evaluate_in_rounds", "by_value", "partial"),
     _probe("remote index read", "query.scatter.store:ScatterStore.index_scan", "by_index", "partial"),
     _probe("remote top-k", "shard.probe_reader:ProbeReader._first", "top_by_index", "partial"),
-    _probe("distributed search", "query.scatter.searches:ClusterSearch._search", "best_texts", "partial"),
+    _probe("distributed search", "query.distributed.searches:ClusterSearch._search", "best_texts", "partial"),
     _probe("edges by scan", "query.graph.edges:ScannedEdges.neighbors", "traversal"),
     _probe("edges by index", "query.graph.indexed_edges:IndexedEdges.neighbors", "traversal"),
     _probe("adjacency cache", "query.graph.cached_edges:CachedEdges.neighbors", "long_traversal", "complete"),
@@ -96,7 +96,7 @@ PATHS: Final = (
     _probe("text file, best first", "worker.fulltext:MergedTextIndex._ranked", "best_texts"),
     _probe("geo index", "query.execution.geo_search:geo_radius_scan", "within_distance"),
     _probe("geo index, nearest first", "query.execution.geo_search:geo_nearest_scan", "nearest_places"),
-    _probe("projection pushdown", "query.execution.documents:FieldReader.scan", "scan"),
+    _probe("projection pushdown", "query.documents.decoding:FieldReader.scan", "scan"),
     _rule("ask-once", "uncorrelated"),
     _rule("choose-by-cost", "selective_join"),
     _rule("count-by-index", "count_by_index"),
@@ -183,7 +183,7 @@ PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
 }
 """Those that only a run with low thresholds finds."""
 PLANTED_SCRIPT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
-    "late-script-cascades": {"themis_server.query.writes.script_cascades:ScriptCascades._apply": None},
+    "late-script-cascades": {"themis_server.query.execution.script_cascades:ScriptCascades._apply": None},
 }
 """Those that only a run with scripts finds."""
 MODEL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS, **PLANTED_SCRIPT_FAULTS}

@@ -30,9 +30,11 @@ from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
 from themis_server.gateway.write import Applied, WriteOptions
 from themis_server.metadata import catalog
-from themis_server.query.commit import Atomicity, Commit
-from themis_server.query.constraint_values import constrained_values, constraint_fields
+from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.writing_store import Changes
 from themis_server.query.errors import Number, Refusal
+from themis_server.query.indexing.constraint_values import constrained_values, constraint_fields
 from themis_server.query.store import (
     Collection,
     CommitResult,
@@ -41,8 +43,6 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
-from themis_server.query.transactions.reads import StatementReads
-from themis_server.query.writing_store import Changes
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.worker.write_messages import (

@@ -38,14 +38,14 @@ from themis_server.gateway.statistics import QueryStatistics
 from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger
-from themis_server.query.commit import Atomicity
-from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.message import Atomicity
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
 from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
-from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp

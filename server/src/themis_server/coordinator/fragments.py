@@ -23,7 +23,7 @@ from themis_server.gateway.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.metadata.topology import shard_id as shard_name
-from themis_server.query.scatter.searches import TASK_TEXT
+from themis_server.query.distributed.searches import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.read_guard import Consistency, SnapshotRef

@@ -45,6 +45,7 @@ from themis_server.gateway.read_session import BarrierRequired, ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
+from themis_server.query.commit.retries import Conflict, NotAtomic, RestartError
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.engine import QueryExecution
 from themis_server.query.errors import QueryError
@@ -54,7 +55,6 @@ from themis_server.query.planning import PLAN_CACHE_SIZE
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
-from themis_server.query.writes.retries import Conflict, NotAtomic, RestartError
 from themis_server.shard.read_guard import Level
 from themis_server.shard.scatter import LocalReader
 from themis_server.storage.engine import EngineError

@@ -22,10 +22,10 @@ from themis_server.gateway.read_session import ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.executors.open_transaction import record_reads
 from themis_server.query.inline_engine import Evaluation, Suspension, evaluate
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
-from themis_server.query.transactions.statement import record_reads
 
 _TRANSACTION_SLICES: Final = 3
 """For an atomic statement, or one of a transaction: conflicts would build up while a worker starts it again."""

@@ -24,15 +24,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.retry import is_rejection
-from themis_server.query.commit import Commit
+from themis_server.query.commit.message import Commit
 from themis_server.query.execution.direct_write import DirectWrite
-from themis_server.query.execution.journal import (
-    SEED_BITS,
-    committed_result,
-    describe_request,
-    fingerprint_of,
-    finished_record,
-)
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.inline_engine import Evaluation
 from themis_server.query.planner.steps import Modify
@@ -40,6 +33,13 @@ from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, CommitResult, CommitStatus, Receipt
 from themis_server.query.writes.atomic import StagedCommit
+from themis_server.query.writes.journal import (
+    SEED_BITS,
+    committed_result,
+    describe_request,
+    fingerprint_of,
+    finished_record,
+)
 from themis_server.query.writes.placeholders import with_revisions
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage import exact_json

@@ -12,14 +12,14 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.probe_session import run_probes
 from themis_server.gateway.read_session import ReadSession
 from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.query.commit.retries import Conflict
+from themis_server.query.commit.writing_store import WritingStore
+from themis_server.query.distributed.selection import select
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.scatter.probes import Selection
-from themis_server.query.scatter.selection import select
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
-from themis_server.query.writes.retries import Conflict
-from themis_server.query.writing_store import WritingStore
 from themis_server.storage.pages import Pair
 
 T = TypeVar("T")

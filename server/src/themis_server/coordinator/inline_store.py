@@ -24,7 +24,7 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.query.constraints import Constraints
+from themis_server.query.commit.constraints import Constraints
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import (

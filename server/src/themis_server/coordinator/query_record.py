@@ -14,7 +14,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import query_pool_id
 from themis_server.gateway.records import identity_of
 from themis_server.gateway.transactions.service import Identity
-from themis_server.query.execution.journal import namespace_of, with_namespace
+from themis_server.query.writes.journal import namespace_of, with_namespace
 
 
 class QueryRecord:

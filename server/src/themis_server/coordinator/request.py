@@ -8,7 +8,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.record_pools import KeyOrigin

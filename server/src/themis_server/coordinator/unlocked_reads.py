@@ -15,8 +15,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.resolve import Action, Resolver
 from themis_server.gateway.series import executor
 from themis_server.gateway.transactions.read_set import MISSING
+from themis_server.query.commit.reads import PointsRead, StatementReads, points_digest
 from themis_server.query.store import SeriesPoints, SeriesQuery
-from themis_server.query.transactions.reads import PointsRead, StatementReads, points_digest
 from themis_server.shard.read_guard import STRONG
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.points import Series

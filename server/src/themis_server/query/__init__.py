@@ -6,41 +6,49 @@ the unoptimized one.
 
     text -> tokens -> syntax tree -> plan -> optimized plan -> generated Python -> rows
 
-    engine              the entry points: execute and explain
-    inline_engine       evaluation without waiting and without effect, for the node's event loop
-    planning            the pipeline from text to compiled plan, and the plan cache
-    parameterization    replaces varying literals with bind parameters
-    parser/             text -> syntax tree
-    tree, walk          the syntax tree and its traversal
-    printer             syntax tree -> text
-    planner/            syntax tree -> plan
-    optimizer/          rewrite rules over plans
-    cost/, statistics   cost-based choices among plans, and what they are estimated from
-    codegen/            plan -> Python function
-    execution/          the operators that generated code calls
-    writes/             write queries: the write set, commit policies and retries
-    transactions/       the read set, and statements of open transactions
-    parts/              write queries that exceed one transaction
-    ordering_checks/    fails the writes that misordered numeric strings would cause
-    constraints         what they can find out about unique indexes and foreign keys
-    constraint_values   what those see of a document
-    spill               temporary files for the operators, and their memory budget
-    explain             EXPLAIN output and row estimates
-    unused_indexes      why a scan does not use an index
-    index_advisor       the indexes that a statement lacks
-    store               the data access protocol; `writing_store` adds what commit policies need
-    run                 per-execution state: store, time, randomness, warnings
-    values/             ordering, equality, truthiness and casts
-    functions/          built-in functions, one family per file
-    aggregates/         aggregate functions for COLLECT and WINDOW
-    indexing/           the index entries of documents; expressions and predicates of indexes
-    scatter/            index reads on a node that lacks some shards
-    graph/              traversals and path searches
-    filters/            JSON filters in the style of MongoDB
-    update_operators    `inc`, `push` and the like; `array_updates` has their conditions and modifiers
-    geometry/           geospatial predicates and measures
-    check_constraints   CHECK constraints written as AQL expressions
-    vector_check        errors for vector searches that cannot match
-    errors              error and warning numbers
-    reference           generates the AQL reference page
+Each part imports only those below it. The one exception is an annotation: a `Run` holds the read set of its
+transaction.
+
+    engine                   the entry points: execute and explain
+    inline_engine            evaluation without waiting and without effect, for the node's event loop
+    explain                  EXPLAIN output and row estimates, with `routing`, `unused_indexes` and `index_advisor`
+    executors/               run a planned statement that writes or is part of a transaction
+    distributed/             searches and short reads over all nodes
+    planning                 the pipeline from text to compiled plan, and the plan cache
+    check_constraints        CHECK constraints written as AQL expressions
+    cost/                    cost-based choices among plans
+    guards, plan_templates   the parameter values and the namespaces for which a cached plan holds
+    ordering_checks/         fails the writes that misordered numeric strings would cause
+    codegen/                 plan -> Python function
+    optimizer/               rewrite rules over plans
+    graph/                   traversals and path searches
+    execution/               the operators that generated code calls
+    parts/                   write queries that exceed one transaction
+    writes/                  the write set, and the policies that commit it
+    transactions/            the read set, and the earlier writes of an open transaction
+    update_operators         `inc`, `push` and the like; `array_updates` has their conditions and modifiers
+    filters/                 JSON filters in the style of MongoDB
+    indexing/                the index entries of documents; expressions and predicates of indexes
+    parameterization         replaces varying literals with bind parameters
+    printer                  syntax tree -> text
+    vector_check             errors for vector searches that cannot match
+    planner/                 syntax tree -> plan
+    expressions/             the operators of expressions
+    reference                generates the AQL reference page
+    functions/               built-in functions, one family per file
+    aggregates/              aggregate functions for COLLECT and WINDOW
+    buffers/                 containers that spill to disk, and sorting
+    fulltext/                the clauses and scores of full-text searches
+    comparisons/             the intervals that comparisons allow, and the strings that they misorder
+    documents/               scans, key lookups and decoding
+    run                      per-execution state: store, time, randomness, warnings
+    scatter/                 index reads on a node that lacks some shards
+    commit/                  what a query exchanges with its node in order to write
+    store, statistics        the data access protocol, and what plans are costed from
+    parser/                  text -> syntax tree
+    spill/                   temporary files for the operators, and their memory budget
+    values/                  ordering, equality, truthiness and casts
+    geometry/                geospatial predicates and measures
+    tree, walk               the syntax tree and its traversal
+    errors                   error and warning numbers
 """

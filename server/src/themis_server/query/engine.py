@@ -9,11 +9,16 @@ from typing import Any, Final, cast
 
 import msgspec
 
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.cost.plan_estimates import estimate_scans
+from themis_server.query.distributed.searches import TASK_TEXT, ClusterSearch, run_task
+from themis_server.query.distributed.selection import compile_predicate
+from themis_server.query.distributed.short_reads import may_be_short, short_or_split
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.journal import SEED_BITS, Journal, describe_request
 from themis_server.query.execution.profiling import Profiler
-from themis_server.query.execution.search_warnings import IN_SNAPSHOT, warn_of_scan
+from themis_server.query.executors.open_transaction import record_reads, reporting_reads
+from themis_server.query.executors.validated import validated_rows
+from themis_server.query.executors.writes import WriteExecutor, replay_result
 from themis_server.query.explain import ExplainedStep, explain_steps, format_plan, number_steps
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.optimizer import searchable_collections
@@ -24,18 +29,13 @@ from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement,
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
-from themis_server.query.scatter.searches import TASK_TEXT, ClusterSearch, run_task
-from themis_server.query.scatter.selection import compile_predicate
-from themis_server.query.scatter.short_reads import may_be_short, short_or_split
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import StatisticsSource
 from themis_server.query.store import Store
-from themis_server.query.transactions.execution import validated_rows
-from themis_server.query.transactions.statement import record_reads, reporting_reads
 from themis_server.query.vector_check import check_searches, checked_rows
-from themis_server.query.writes.executor import WriteExecutor, replay_result
-from themis_server.query.writing_store import WritingStore
+from themis_server.query.writes.journal import SEED_BITS, Journal, describe_request
+from themis_server.query.writes.search_warnings import IN_SNAPSHOT, warn_of_scan
 
 __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query", "explain"]
 

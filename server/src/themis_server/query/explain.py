@@ -11,7 +11,6 @@ import msgspec
 
 from themis_server.indexes.paths import path_label
 from themis_server.indexes.secondary.routes import IndexRoute
-from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.cost.cardinality import ARRAY_LENGTH, default_selectivity
 from themis_server.query.cost.plan_estimates import ScanEstimate
 from themis_server.query.execution.profiling import Profiler
@@ -23,6 +22,7 @@ from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.data_access import spelled_fields
 from themis_server.query.planner.document_paths import stored_path_name
 from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
+from themis_server.query.planner.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
     AggregateCall,

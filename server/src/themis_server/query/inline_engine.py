@@ -9,14 +9,14 @@ from typing import Any
 
 import msgspec
 
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.execution.direct_write import DirectWrite, NotDirectError, staged_writes
 from themis_server.query.execution.scripts import SUSPENDED
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.executors.open_transaction import evaluate_statement
 from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
-from themis_server.query.transactions.pending import OpenTransaction
-from themis_server.query.transactions.statement import evaluate_statement
 from themis_server.query.vector_check import check_searches, checked_rows
 from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
 from themis_server.query.writes.context import WriteContext

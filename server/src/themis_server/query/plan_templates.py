@@ -15,8 +15,8 @@ from typing import Any, Final, Generic, TypeAlias, TypeVar
 import msgspec
 
 from themis_server.query.codegen.compiler import SOURCE_NAME
-from themis_server.query.execution.documents import DocumentReader, FieldReader
-from themis_server.query.execution.operators import ValueSet
+from themis_server.query.documents.decoding import DocumentReader, FieldReader
+from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.store import Collection
 from themis_server.storage import attributes
 

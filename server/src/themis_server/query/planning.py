@@ -19,6 +19,7 @@ import msgspec
 
 from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
@@ -53,7 +54,6 @@ from themis_server.query.planner.vector_searches import VectorSearch, vector_sea
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph, Store
-from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.walk import nodes
 from themis_server.storage.placement import slot_of
 

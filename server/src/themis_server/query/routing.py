@@ -9,9 +9,9 @@ import msgspec
 
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.codegen.compiler import compile_plan
+from themis_server.query.documents.references import resolve_reference
+from themis_server.query.documents.scan import uuids_of
 from themis_server.query.errors import QueryError
-from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import uuids_of
 from themis_server.query.planner.analysis import is_pure, needs_element, used_variables
 from themis_server.query.planner.data_access import AccessPattern, DataAccess, data_accesses
 from themis_server.query.planner.steps import Block, Compute, IndexRange, Modify, Result, Scan

@@ -14,8 +14,8 @@ import msgspec
 from msgspec import Raw
 
 from themis_server.query.array_updates import ArrayEdit, checked_pull, conditional_pull, modified_push
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.filters.conditions import position_of
 from themis_server.query.filters.elements import ArrayMatching
 from themis_server.query.filters.parser import FilterError, mentions_operator

@@ -7,8 +7,8 @@ from itertools import islice
 from typing import Any
 
 from themis_server.indexes.secondary.entries import value_at
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.documents import FieldReader
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.planner.vector_searches import VectorSearch
 from themis_server.query.run import Run

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import chain
 from typing import Any, Final, NamedTuple
 
-from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.storage import exact_json
 

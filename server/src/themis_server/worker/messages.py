@@ -13,12 +13,12 @@ import msgspec
 from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.routes import RoutedLookup
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
-from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.worker.column_messages import ColumnRequest
 from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.statistics_messages import StatisticsRequest

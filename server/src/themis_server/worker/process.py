@@ -24,9 +24,9 @@ from themis_server.query.errors import (
     UnsupportedError,
     text_position,
 )
+from themis_server.query.executors.open_transaction import FailedStatementError
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
-from themis_server.query.transactions.statement import FailedStatementError
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage import exact_json
 from themis_server.storage.engine import CorruptionError

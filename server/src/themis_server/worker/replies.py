@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.pending import OpenTransaction
+from themis_server.query.commit.writing_store import Changes
 from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
 from themis_server.query.store import (
@@ -14,8 +16,6 @@ from themis_server.query.store import (
     Graph,
     SeriesPoints,
 )
-from themis_server.query.transactions.pending import OpenTransaction
-from themis_server.query.writing_store import Changes
 
 COLLECTION = msgspec.msgpack.Decoder(Collection | None)
 COLLECTIONS = msgspec.msgpack.Decoder(list[Collection])

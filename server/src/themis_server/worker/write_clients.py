@@ -6,17 +6,17 @@ from collections.abc import Iterator, Sequence, Set
 
 import msgspec
 
-from themis_server.query.commit import Atomicity, Commit
-from themis_server.query.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.constraints import Child, Constraints, Requirements
+from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.pending import OpenTransaction
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.writing_store import Changes
 from themis_server.query.store import (
     Collection,
     CommitResult,
     CommitStatus,
     WriteStatus,
 )
-from themis_server.query.transactions.pending import OpenTransaction
-from themis_server.query.transactions.reads import StatementReads
-from themis_server.query.writing_store import Changes
 from themis_server.storage.writes import Write
 from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from themis_server.query.commit import Commit
+from themis_server.query.commit.message import Commit
+from themis_server.query.commit.reads import StatementReads
 from themis_server.query.store import Collection
-from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage.writes import Write
 
 
@@ -130,7 +130,7 @@ class ChildrenRequest(msgspec.Struct, array_like=True, frozen=True, tag=83):
 
 
 class ReplayRequest(msgspec.Struct, array_like=True, frozen=True, tag=87):
-    """Replay writes with their cascades, without effect: `query.transactions.pending.OpenTransaction`."""
+    """Replay writes with their cascades, without effect: `query.commit.pending.OpenTransaction`."""
 
     number: int
     collections: dict[int, Collection]

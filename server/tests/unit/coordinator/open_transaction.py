@@ -14,7 +14,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import ReservationToken, decode_reads
-from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.statemachine.command import WriteOp
 

@@ -17,8 +17,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.transactions import transaction, write_set_cache
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.query.commit.reads import StatementReads
 from themis_server.query.errors import RefusedWriteError
-from themis_server.query.transactions.reads import StatementReads
 from themis_server.storage import values
 from tools.matrices import seeds
 

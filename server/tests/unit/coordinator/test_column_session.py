@@ -17,7 +17,7 @@ from server.tests.unit.coordinator.database import ServedChannel
 from themis_server.coordinator.column_session import ColumnSession
 from themis_server.derived import registry
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 from themis_server.storage.pages import STEP, Pair, paged

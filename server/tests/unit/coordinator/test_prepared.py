@@ -37,7 +37,7 @@ from themis_server.metadata.catalog_records import ConversionHistory, IndexRecor
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
 from themis_server.metadata.store import Delete, Put
 from themis_server.observability.instruments import Instruments
-from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.writes.placeholders import PREFIXES
 from themis_server.security.rights import SYSTEM, Grant, Principal
 from themis_server.shard.node_guard import NodeGuard

@@ -14,9 +14,8 @@ from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import tight_space
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.query.buffers import compact, records
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
-from themis_server.query.parts import compact
-from themis_server.query.writes import records
 from themis_server.worker.channel import RequestError
 from themis_server.worker.messages import Fetch
 from themis_server.worker.write_messages import DocumentLock, RequirementsRequest

@@ -8,8 +8,8 @@ from server.tests.unit.gateway.test_sequential import DELETE, PUT, commit, item
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.errors import ErrorCode
 from themis_server.gateway.context import BACKGROUND
+from themis_server.query.commit.reads import StatementReads
 from themis_server.query.errors import UnsupportedError
-from themis_server.query.transactions.reads import StatementReads
 
 COPY = "INSERT {x: d._rev} INTO log RETURN [NEW.x, REVERSE(NEW.x)]"
 NEW_PARENTS = (PUT, "t/top", {}), (PUT, "t/new", {"owner": "top"})

@@ -29,9 +29,9 @@ from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
+from themis_server.query.commit.reads import READS_MAX, StatementReads
 from themis_server.query.store import Store
-from themis_server.query.transactions.reads import READS_MAX, StatementReads
-from themis_server.query.writes import overlay
+from themis_server.query.transactions import overlay
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard import lock_queue, snapshot_views

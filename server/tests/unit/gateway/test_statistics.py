@@ -14,7 +14,7 @@ from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.statistics import SAMPLE_AGE_MAX_S, SAMPLE_SIZE, StatisticsService
 from themis_server.indexes.secondary.entries import equality_spans
 from themis_server.query.cost.sampling import distribution_of
-from themis_server.query.execution.documents import decoder
+from themis_server.query.documents.decoding import decoder
 from themis_server.query.execution.size_checks import NeedsWorker
 
 pytestmark = pytest.mark.medium

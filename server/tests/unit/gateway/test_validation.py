@@ -19,7 +19,7 @@ from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_keys import schema_key
 from themis_server.metadata.schemas import SchemaRecord
 from themis_server.metadata.store import Put
-from themis_server.query.commit import Atomicity, Commit
+from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
 from themis_server.storage import writes
 

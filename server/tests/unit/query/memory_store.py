@@ -25,8 +25,9 @@ from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.segments import Part
 from themis_server.indexes.vector.ranking import Measure, Ranking, nulls, pages
 from themis_server.indexes.vector.vector_segment import VectorFormat, vector_name
-from themis_server.query.commit import Atomicity, Commit
-from themis_server.query.constraints import Constraints
+from themis_server.query.commit.constraints import Constraints
+from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.writing_store import Changes
 from themis_server.query.errors import Refusal
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import (
@@ -49,7 +50,6 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.query.writing_store import Changes
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix

@@ -5,11 +5,11 @@ from __future__ import annotations
 from server.tests.memory_engine import MemoryCursor, MemoryView
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary import layouts
+from themis_server.query.distributed.selection import select
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.scatter.probes import KeyProbe, Matches, merge_matches
-from themis_server.query.scatter.selection import select
 from themis_server.shard.probe_reader import ProbeReader
 from themis_server.storage import keys
 from themis_server.worker.secondary_indexes import IndexReader

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from server.tests.unit.query.executors.test_write_executor import BOTH_WAYS, KEYS, before_write, counters
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
-from server.tests.unit.query.test_write_executor import BOTH_WAYS, KEYS, before_write, counters
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import journal, writer
-from themis_server.query.writes import seen_versions, write_log
+from themis_server.query.execution import writer
+from themis_server.query.writes import journal, seen_versions, write_log
 
 REMOVE = "FOR d IN c FILTER d.n == 0 REMOVE d IN c"
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from server.tests.unit.query.helpers import ample_space, people, run_query
-from themis_server.query.execution import input_progress
-from themis_server.query.parts import compact
+from themis_server.query.buffers import compact
+from themis_server.query.executors import input_progress
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.writes import seen_versions
 from themis_server.worker.read_progress import ReadProgress

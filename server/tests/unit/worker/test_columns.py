@@ -13,7 +13,7 @@ import pytest
 
 from themis_server.indexes.columnar.column_file import CardinalityExceeded, ColumnFile, ColumnFileBuilder
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.store import Predicate
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay

@@ -29,7 +29,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import session
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 
 _LIMIT: Final = 10
 _FACET_LIMIT: Final = 10

@@ -24,7 +24,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.idempotency_keys import origin_of
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
-from themis_server.query.transactions.pending import OpenTransaction
+from themis_server.query.commit.pending import OpenTransaction
 from themis_server.shard.read_guard import STRONG
 
 

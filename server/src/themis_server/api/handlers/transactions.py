@@ -34,7 +34,7 @@ from themis_server.gateway.transactions.tokens import (
     decode_token,
     encode_token,
 )
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.commit.reads import StatementReads
 
 _decoder: Final = msgspec.json.Decoder(TransactionRequest)
 

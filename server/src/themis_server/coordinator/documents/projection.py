@@ -8,7 +8,7 @@ from typing import Any, Final, NamedTuple
 
 from themis_server.coordinator.document_filters import parse_path
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.filters.aql import BindParameters
 from themis_server.query.functions.objects import project, sliced_at, without_paths
 

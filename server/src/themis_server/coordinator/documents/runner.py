@@ -27,10 +27,10 @@ from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import Action, QualifiedName
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.ids import RequestIds
+from themis_server.query.commit.pending import write_set_name
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import Number
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.execution.writer import without_system
-from themis_server.query.transactions.pending import write_set_name
 from themis_server.security.rights import Principal, Role
 
 

@@ -10,7 +10,7 @@ from themis_server.coordinator.search.request import FIELDS_MAX, Search, TextFie
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import FULLTEXT, IndexRecord
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 
 _ANALYZER: Final = "text_en"
 

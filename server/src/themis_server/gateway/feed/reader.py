@@ -44,7 +44,7 @@ from themis_server.gateway.scan import Scanner
 from themis_server.gateway.shards import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id
-from themis_server.query.writing_store import Changes
+from themis_server.query.commit.writing_store import Changes
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedItem, FeedPart, FeedResult

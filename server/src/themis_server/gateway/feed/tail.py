@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.shards import Shards
-from themis_server.query.writing_store import Changes
+from themis_server.query.commit.writing_store import Changes
 from themis_server.shard.wire import PAGE_MAX, FeedCursor, FeedPart, FeedResult
 
 _PAGE_BYTES: Final = 2 << 20

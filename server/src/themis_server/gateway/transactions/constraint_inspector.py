@@ -1,4 +1,4 @@
-"""Predicts what constraints require of a query's writes (see `query.constraints`). It takes no locks."""
+"""Predicts what constraints require of a query's writes (see `query.commit.constraints`). It takes no locks."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
-from themis_server.query.constraint_values import constraint_fields
-from themis_server.query.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
+from themis_server.query.commit.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
+from themis_server.query.indexing.constraint_values import constraint_fields
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement

@@ -25,7 +25,7 @@ from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.write import Applied, ItemResult
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.commit.reads import StatementReads
 from themis_server.statemachine.command import Status, WriteOp
 
 

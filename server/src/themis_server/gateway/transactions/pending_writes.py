@@ -30,8 +30,8 @@ from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import Retry, Transaction, too_large
 from themis_server.metadata.catalog import Collection
-from themis_server.query.transactions.pending import OpenTransaction, PendingCollection
-from themis_server.query.writes.overlay import Overlay
+from themis_server.query.commit.pending import OpenTransaction, PendingCollection
+from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.placeholders import unassigned_revision
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values

@@ -15,7 +15,7 @@ from themis_server.gateway.resolve import Action, QualifiedName, Resolver
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.shard_map import ShardMap
-from themis_server.query.transactions.reads import READS_MAX, CollectionReads, StatementReads
+from themis_server.query.commit.reads import READS_MAX, CollectionReads, StatementReads
 from themis_server.statemachine.read_checks import ANY_VERSION, ReadChecks
 from themis_server.storage.placement import PlacementKey, entity_placement, entity_placements, placement_key, slot_of
 

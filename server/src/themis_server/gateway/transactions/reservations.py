@@ -23,7 +23,7 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.metadata.catalog import Catalog
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.commit.reads import StatementReads
 from themis_server.statemachine.command import (
     Prepare,
     RenewReservation,

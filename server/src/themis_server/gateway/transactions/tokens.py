@@ -10,7 +10,7 @@ from typing import Annotated, Final, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.commit.reads import StatementReads
 from themis_server.shard.read_guard import SnapshotRef
 
 T = TypeVar("T")

@@ -17,8 +17,8 @@ from themis_server.gateway.context import RequestContext
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.pending_writes import PendingWrites, ReplayContext
 from themis_server.lru import LruCache
+from themis_server.query.commit.pending import OpenTransaction, parse_write_set_name
 from themis_server.query.store import Collection
-from themis_server.query.transactions.pending import OpenTransaction, parse_write_set_name
 from themis_server.query.writes.placeholders import PREFIXES
 from themis_server.storage.writes import Write, WriteOp
 

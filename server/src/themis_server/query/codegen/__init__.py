@@ -12,7 +12,6 @@ joins           hash joins and semi-join filters
 graph           traversals and path searches
 modifications   write operations
 scripts         the statements of a script
-projection      which parts of each document a plan uses
 bindings        the Python names that hold a variable
 function        a builder for the source of a Python function
 """

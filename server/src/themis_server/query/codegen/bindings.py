@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Protocol
 
-from themis_server.query.codegen.projection import Projection
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
+from themis_server.query.planner.projection import Projection
 
 
 class Binding(Protocol):

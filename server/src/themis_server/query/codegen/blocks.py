@@ -27,11 +27,10 @@ from themis_server.query.codegen.joins import (
 )
 from themis_server.query.codegen.loop_filters import leading_comparisons
 from themis_server.query.codegen.modifications import emit_modify, emit_track_source
-from themis_server.query.codegen.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.codegen.read_ahead import emit_read_ahead
 from themis_server.query.codegen.searches import emit_search
 from themis_server.query.codegen.windows import emit_window
-from themis_server.query.execution.documents import DocumentReader, FieldReader, decoder
+from themis_server.query.documents.decoding import DocumentReader, FieldReader, decoder
 from themis_server.query.execution.gather import row_decoder
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.optimizer.scans import following_conditions
@@ -43,6 +42,7 @@ from themis_server.query.planner.analysis import (
     used_variables,
 )
 from themis_server.query.planner.effects import has_effect, may_fail
+from themis_server.query.planner.projection import Projection, Use, projections_of, variable_uses
 from themis_server.query.planner.steps import (
     Block,
     Collect,

@@ -6,7 +6,7 @@ import re
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from themis_server.query.execution.operators import ValueSet
+from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN

@@ -9,12 +9,14 @@ from types import NoneType
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
+from themis_server.query.buffers import row_buffer, rows
 from themis_server.query.codegen.blocks import BlockWriter
 from themis_server.query.codegen.expressions import ExpressionWriter
-from themis_server.query.codegen.projection import projections_of, variable_uses
+from themis_server.query.comparisons import intervals
+from themis_server.query.comparisons.numeric_strings import LazyCheck
+from themis_server.query.documents import scan
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution import (
-    access,
     aggregation,
     derived_values,
     direct_write,
@@ -27,15 +29,11 @@ from themis_server.query.execution import (
     hash_join,
     incremental_sort,
     index_scan,
-    intervals,
     key_join,
-    operators,
     ordered_scan,
     profiling,
+    read_ahead,
     row_batches,
-    row_buffer,
-    rows,
-    scan,
     scripts,
     search_loop,
     speculation,
@@ -46,20 +44,20 @@ from themis_server.query.execution import (
     windows,
     writer,
 )
-from themis_server.query.execution.numeric_strings import LazyCheck
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.execution.script_cascades import ScriptCascades
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
+from themis_server.query.expressions import access, operators
 from themis_server.query.graph import algorithm_operator, edge_join, edge_lookups, search_operators
+from themis_server.query.optimizer.probe_pushdown import plan_pushdowns
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
+from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
-from themis_server.query.scatter import read_ahead
-from themis_server.query.scatter.pushdown import plan_pushdowns
 from themis_server.query.store import Collection
 from themis_server.query.values import arrays, casts, order, timestamps
 from themis_server.query.values.strings import checked_concatenation
-from themis_server.query.writes.script_cascades import ScriptCascades
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
 """A compiled plan: takes the run and the bind parameters, and returns the rows."""

@@ -12,13 +12,13 @@ from themis_server.query.codegen.bindings import Binding, DocumentBinding
 from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
-from themis_server.query.codegen.projection import selects_attributes
 from themis_server.query.codegen.scripts import emit_statement
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
+from themis_server.query.planner.projection import selects_attributes
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
     Block,
@@ -61,7 +61,7 @@ from themis_server.schema.sql_types import SQL_TYPES
 from themis_server.storage.exact_json import ExactFloat
 
 if TYPE_CHECKING:
-    from themis_server.query.scatter.pushdown import Pushdown
+    from themis_server.query.optimizer.probe_pushdown import Pushdown
 
 _BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
 _FORMATTED_MAX: Final = 8

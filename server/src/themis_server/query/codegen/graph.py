@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from themis_server.query.codegen.index_scans import emit_lookups
-from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.graph.edge_documents import EdgeProjection
 from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.optimizer.predicates import joined
 from themis_server.query.planner.analysis import hop_conditions, hop_variables
+from themis_server.query.planner.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.steps import EdgeLookup, GraphAlgorithm, GraphSearch, PathSearch, Traversal
 from themis_server.query.tree import Node
 

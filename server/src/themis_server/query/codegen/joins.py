@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
-from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.conversions import split_conversion
 from themis_server.query.planner.effects import may_fail
+from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import (
     Collect,
     Compute,

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
-from themis_server.query.codegen.projection import projections_of, variable_uses
+from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import Block, IndexRange, Modify, SourceTracking, Subplan
 from themis_server.query.planner.write_analysis import has_distinct_targets, upsert_scan
 from themis_server.query.tree import Node

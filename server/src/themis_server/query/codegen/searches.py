@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 from themis_server.indexes.paths import ENTITY_NAME, is_plain, path_label
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.full_scans import accepts_weights
-from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.execution.fulltext_search import MATCHED
 from themis_server.query.optimizer.fulltext_search import decided_filters
+from themis_server.query.optimizer.probe_pushdown import predicate_pushdown
 from themis_server.query.optimizer.search_predicates import Keys, path_predicates, tie_breakers
 from themis_server.query.optimizer.searches import SearchSite
+from themis_server.query.planner.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.steps import Collect, Filter, KnnSearch, Parameter, Scan, Variable
-from themis_server.query.scatter.pushdown import predicate_pushdown
 from themis_server.query.scatter.search_predicates import PortablePredicate
 
 if TYPE_CHECKING:

@@ -11,10 +11,10 @@ from math import inf, prod
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import IndexRanges
+from themis_server.query.comparisons.intervals import Lookup, spans_of
 from themis_server.query.cost.join_graph import AccessPath, JoinGraph, JoinStep, Operand, Predicate, Predicates
 from themis_server.query.cost.sampling import Params, distribution_of, fingerprint
 from themis_server.query.execution.index_scan import spans_by_index
-from themis_server.query.execution.intervals import Lookup, spans_of
 from themis_server.query.planner.steps import IndexRange
 from themis_server.query.run import Run
 from themis_server.query.statistics import Distribution, RangeEstimate, Sample

@@ -13,9 +13,9 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.errors import QueryError
 from themis_server.query.execution.new_keys import derived_key, random_uuid
-from themis_server.query.execution.row_buffer import RowBuffer
 from themis_server.query.execution.writer import Writer, target_key, without_system
 from themis_server.query.planner.steps import Modify, ModifyOptions
 from themis_server.query.run import Run

@@ -11,7 +11,7 @@ from operator import itemgetter
 from typing import Any
 
 from themis_native import KeySet
-from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import key_of

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from itertools import chain
 from typing import Any
 
-from themis_server.query.execution.documents import DocumentReader
-from themis_server.query.execution.references import Reference, parse_reference
+from themis_server.query.buffers.rows import Row
+from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.references import Reference, parse_reference
+from themis_server.query.documents.scan import uuid_of
 from themis_server.query.execution.row_batches import Batch, RowBatches
-from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import uuid_of
 from themis_server.query.functions.data import document, shared_lookup
 from themis_server.query.run import Run
 from themis_server.query.store import Collection

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, repeat
 from typing import Any, Final
 
-from themis_server.query.execution.clause_decoding import decode_clause
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.execution.search_loop import SearchLoop
-from themis_server.query.execution.text_clauses import (
+from themis_server.query.fulltext.clause_decoding import decode_clause
+from themis_server.query.fulltext.clauses import (
     NOTHING,
     boosted,
 )

@@ -11,8 +11,8 @@ import msgspec
 from themis_server.indexes.geo.cells import bounding_box
 from themis_server.indexes.geo.geojson import InvalidShape, Position, parse_shape
 from themis_server.indexes.secondary.entries import Index, geo_spans, value_of
+from themis_server.query.documents.scan import Read
 from themis_server.query.execution.index_scan import SELECTIVITY_MAX, count_lookups, read_until
-from themis_server.query.execution.scan import Read
 from themis_server.query.functions.geo import centroid_of
 from themis_server.query.geometry.measures import boxes_around, distance_m
 from themis_server.query.run import Run

@@ -18,10 +18,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES, sets
+from themis_server.query.buffers.rows import drain, order_rows
+from themis_server.query.buffers.sorted_runs import SortedRuns
 from themis_server.query.execution.aggregation import COUNTS, BatchAggregator
 from themis_server.query.execution.distinct import DistinctCounter
-from themis_server.query.execution.rows import drain, order_rows
-from themis_server.query.execution.sorted_runs import SortedRuns
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of

@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Any, Final
 
-from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import Read, SemiJoinFilter, scan_collection
-from themis_server.query.execution.sorted_runs import SortedRuns
+from themis_server.query.buffers.rows import Row
+from themis_server.query.buffers.sorted_runs import SortedRuns
+from themis_server.query.documents.scan import Read, SemiJoinFilter, scan_collection
 from themis_server.query.execution.speculation import UNKNOWN_KEY
 from themis_server.query.execution.spilled_table import Entry, SpilledTable, entries_of
 from themis_server.query.run import Run

@@ -8,12 +8,12 @@ from operator import itemgetter
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, ScanOrder, spans
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.buffers.rows import Row
+from themis_server.query.comparisons.numeric_strings import check_sorting
+from themis_server.query.documents.decoding import FieldReader
+from themis_server.query.documents.scan import Read, scan_pages
 from themis_server.query.execution.index_scan import FULL_SCAN_OF_REST, count_lookups
-from themis_server.query.execution.numeric_strings import check_sorting
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.order import compare

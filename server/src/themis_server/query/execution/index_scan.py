@@ -20,17 +20,17 @@ from themis_server.indexes.secondary.entries import (
     parse_field,
 )
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
-from themis_server.query.execution.documents import FieldReader
-from themis_server.query.execution.intervals import Bound, Lookup, spans_of
-from themis_server.query.execution.numeric_strings import (
+from themis_server.query.comparisons.intervals import Bound, Lookup, spans_of
+from themis_server.query.comparisons.numeric_strings import (
     check_ordering,
     compare_operands,
     excluded_mismatch,
     midnight_mismatches,
     mismatches,
 )
+from themis_server.query.documents.decoding import FieldReader
+from themis_server.query.documents.scan import Read, scan_pages
 from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
-from themis_server.query.execution.scan import Read, scan_pages
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
@@ -112,7 +112,7 @@ class IndexScanner:
         self._may_select = True
 
     def selecting(self, text: str, values: list[Any], stops_after: int | None) -> Self:
-        """Push a selection down with the next scan (see `scatter.pushdown`)."""
+        """Push a selection down with the next scan (see `optimizer.probe_pushdown`)."""
         store, collection, self._selection = self.run.store, self.collection, None
         if self._may_select and (not isinstance(store, TrackingStore) or store.shows_stored(collection)):
             try:

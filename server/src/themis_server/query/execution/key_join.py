@@ -12,11 +12,11 @@ from itertools import chain, starmap
 from typing import Any, Final
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.query.execution.documents import DocumentReader
+from themis_server.query.buffers.rows import Row
+from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.scan import KEYS_FIRST, KeyLookup, Read, uuid_of, uuids_of
 from themis_server.query.execution.hash_join import HashTable, Table
 from themis_server.query.execution.row_batches import Batch, RowBatches
-from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import KEYS_FIRST, KeyLookup, Read, uuid_of, uuids_of
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection

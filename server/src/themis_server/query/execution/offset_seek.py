@@ -13,8 +13,8 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import ScanOrder, Span, Ties
 from themis_server.indexes.secondary.key_encoding import ordering_prefix
+from themis_server.query.comparisons.intervals import Lookup
 from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.intervals import Lookup
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.pages import Pair

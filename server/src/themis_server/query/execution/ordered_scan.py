@@ -19,6 +19,8 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, IndexRanges, ScanOrder, Span, Ties
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED
+from themis_server.query.comparisons.intervals import Lookup, spans_of
+from themis_server.query.documents.scan import scan_pages
 from themis_server.query.execution.index_scan import (
     FULL_SCAN_OF_REST,
     IndexScanner,
@@ -26,10 +28,8 @@ from themis_server.query.execution.index_scan import (
     is_scan_cheaper,
     spans_by_index,
 )
-from themis_server.query.execution.intervals import Lookup, spans_of
 from themis_server.query.execution.offset_seek import skip_offset
 from themis_server.query.execution.routed_scan import Batches, ordered_batches
-from themis_server.query.execution.scan import scan_pages
 from themis_server.query.execution.tie_aggregates import TieAggregates
 from themis_server.query.planner.steps import Ordering
 from themis_server.query.values.arrays import key_of

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup, RoutedMatches, routing_key
-from themis_server.query.execution.intervals import Lookup, spans_of
+from themis_server.query.comparisons.intervals import Lookup, spans_of
 from themis_server.query.store import Collection, Store
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.pages import Pair

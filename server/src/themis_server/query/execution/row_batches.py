@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterator
 from itertools import islice
 from typing import Any, Final
 
+from themis_server.query.buffers.rows import Row
+from themis_server.query.documents.scan import KEYS_FIRST
 from themis_server.query.errors import QueryError
-from themis_server.query.execution.rows import Row
-from themis_server.query.execution.scan import KEYS_FIRST
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.storage.pages import page_capacity

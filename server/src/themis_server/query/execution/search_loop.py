@@ -8,9 +8,9 @@ from itertools import chain
 from typing import Any, Final
 
 from themis_server.indexes.paths import path_name, path_step, tuple_name
+from themis_server.query.documents.scan import Read, uuids_of
 from themis_server.query.execution.index_scan import count_lookups, read_until
 from themis_server.query.execution.ordered_scan import Demand
-from themis_server.query.execution.scan import Read, uuids_of
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, Predicate, SearchFilter
 from themis_server.storage.pages import Pair, paged

@@ -8,8 +8,8 @@ from itertools import product
 from typing import Any, Final
 
 from themis_server._generated.urn import uuid_to_bytes
+from themis_server.query.documents.decoding import DocumentReader
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.documents import DocumentReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.arrays import distinct

@@ -20,7 +20,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 from typing import Any, Final
 
-from themis_server.query.execution.rows import Row
+from themis_server.query.buffers.rows import Row
 from themis_server.query.spill.rows import PartitionedFile, RowFile
 from themis_server.query.spill.space import MemoryWatch, SpillSpace
 

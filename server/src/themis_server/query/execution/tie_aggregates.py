@@ -9,8 +9,8 @@ from typing import Any, Final
 from themis_server.indexes.secondary.entries import ScanOrder, Span, Ties
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.ordered import scalar_prefix
+from themis_server.query.comparisons.intervals import Lookup
 from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.intervals import Lookup
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.planner.steps import Ordering
 from themis_server.storage.keys import after_prefix

@@ -7,7 +7,7 @@ from typing import Any
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.paths import ENTITY_NAME
-from themis_server.query.execution.rows import order_rows
+from themis_server.query.buffers.rows import order_rows
 from themis_server.query.store import TieBreaker
 
 

@@ -19,23 +19,23 @@ from operator import attrgetter, itemgetter
 from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.indexes.secondary.range_reads import disjoint
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.commit.retries import Conflict
+from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.scan import ALL_KEYS, parse_key, scan_collection, uuid_of, uuids_of
 from themis_server.query.errors import QueryError, Refusal
-from themis_server.query.execution.access import attribute
-from themis_server.query.execution.documents import DocumentReader
-from themis_server.query.execution.example_index import ExampleIndex, example_key
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.scan import ALL_KEYS, parse_key, scan_collection, uuid_of, uuids_of
 from themis_server.query.execution.upsert_search import IndexSearch, UpsertSearch
 from themis_server.query.execution.writer import Writer
-from themis_server.query.parts.staging import StagingArea
+from themis_server.query.expressions.access import attribute
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.canonical import Form, converter, key_as_text, key_in
 from themis_server.query.values.order import fingerprint
+from themis_server.query.writes.example_index import ExampleIndex, example_key
 from themis_server.query.writes.missed_searches import MissedSearch, SearchValidator
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
-from themis_server.query.writes.retries import Conflict
+from themis_server.query.writes.staging import StagingArea
 from themis_server.query.writes.write_log import BATCH_MAX
 from themis_server.query.writes.write_set import BufferedWrites
 

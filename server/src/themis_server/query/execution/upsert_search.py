@@ -11,9 +11,9 @@ import msgspec
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.range_reads import IndexSpan
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.query.comparisons.intervals import Lookup
+from themis_server.query.documents.scan import as_stored
 from themis_server.query.execution.index_scan import IndexScanner, spans_by_index
-from themis_server.query.execution.intervals import Lookup
-from themis_server.query.execution.scan import as_stored
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.pages import Pair

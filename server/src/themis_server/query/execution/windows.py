@@ -13,9 +13,9 @@ from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
 from themis_server.query.aggregates.frame import Frame, new_frame
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.buffers.rows import Row
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.rows import Row
 from themis_server.query.functions.date_arithmetic import date_add, date_subtract
 from themis_server.query.run import Run
 from themis_server.query.values.calendar import parse_date

@@ -18,8 +18,11 @@ import msgspec
 
 from themis_server._generated.names import InvalidName
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.commit.retries import Conflict, too_many_writes
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES, DocumentReader
+from themis_server.query.documents.scan import parse_key, uuid_of
 from themis_server.query.errors import MisorderedWriteError, Number, QueryError, Refusal, RefusedWriteError
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.execution.new_keys import (
     derived_key,
     generate_key_values,
@@ -27,14 +30,11 @@ from themis_server.query.execution.new_keys import (
     random_uuid,
     with_sql_types,
 )
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.execution.scan import parse_key, uuid_of
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
 from themis_server.query.update_operators import with_operators
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
-from themis_server.query.writes.retries import Conflict, too_many_writes
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.query.writes.write_log import BATCH_MAX, NOT_RETAINED
 from themis_server.schema.keys import InvalidPrimaryKey

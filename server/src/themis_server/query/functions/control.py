@@ -7,14 +7,14 @@ import time
 from typing import Any, Final
 
 from themis_server import __version__
+from themis_server.query.commit.retries import needs_revisions
+from themis_server.query.comparisons.numeric_strings import compare_operands
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.numeric_strings import compare_operands
 from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array
 from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
 from themis_server.query.values.timestamps import check_timestamps
-from themis_server.query.writes.retries import needs_revisions
 from themis_server.storage import exact_json
 
 _SLEEP_SECONDS_MAX: Final = 60

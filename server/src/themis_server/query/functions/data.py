@@ -8,10 +8,10 @@ from itertools import starmap
 from typing import Any
 
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.references import resolve_reference
+from themis_server.query.documents.scan import KeyLookup, as_stored
 from themis_server.query.errors import Number
-from themis_server.query.execution.documents import DocumentReader
-from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import KeyLookup, as_stored
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection

@@ -20,9 +20,9 @@ from themis_server.indexes.fulltext.analyzers import (
 )
 from themis_server.indexes.fulltext.highlighting import highlight
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.search_box import search_box
-from themis_server.query.execution.text_clauses import DocumentTexts, flattened
-from themis_server.query.execution.text_scores import cached_tokenizer, relevance
+from themis_server.query.fulltext.clauses import DocumentTexts, flattened
+from themis_server.query.fulltext.scores import cached_tokenizer, relevance
+from themis_server.query.fulltext.search_box import search_box
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run

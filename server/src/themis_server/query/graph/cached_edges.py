@@ -17,7 +17,7 @@ import numpy as np
 import numpy.typing as npt
 
 from themis_server.indexes.columnar.packed_references import ReferencePacker
-from themis_server.query.execution.documents import DocumentReader, FieldReader
+from themis_server.query.documents.decoding import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, EdgeList, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
 from themis_server.query.graph.edges import edge_weights

@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.execution.documents import DocumentReader
-from themis_server.query.execution.references import resolve_reference
-from themis_server.query.execution.scan import load_by_uuid
+from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.references import resolve_reference
+from themis_server.query.documents.scan import load_by_uuid
 from themis_server.query.graph.edge_documents import SizedDocument
 from themis_server.query.run import Run
 from themis_server.query.store import Collection

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, Literal, TypeAlias
 
-from themis_server.query.execution.documents import DocumentReader, FieldReader
+from themis_server.query.documents.decoding import DocumentReader, FieldReader
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.keys import UUID_BYTES

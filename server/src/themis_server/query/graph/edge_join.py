@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.graph.document_cache import vertex_cache
 from themis_server.query.graph.edge_documents import decode_edges

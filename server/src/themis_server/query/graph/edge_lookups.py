@@ -10,9 +10,9 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import Index, ScanOrder, Ties
 from themis_server.indexes.secondary.key_encoding import encode_sortable
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.comparisons.intervals import Bound, Lookup, empty_lookup, spans_of
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.execution.index_scan import IndexScanner
-from themis_server.query.execution.intervals import Bound, Lookup, empty_lookup, spans_of
 from themis_server.query.execution.ordered_scan import Demand, scan_ordered
 from themis_server.query.graph.targets import AFTER_STRINGS, Targets, after_prefix, position_in
 from themis_server.query.planner.steps import EdgeLookup, Traversal

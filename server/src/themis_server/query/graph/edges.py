@@ -9,7 +9,7 @@ from typing import Any, Final, Protocol
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeList, Hop
 from themis_server.query.graph.edge_documents import EdgeAttributes, EdgeDocuments, EdgeProjection, SizedDocument
 from themis_server.query.graph.endpoints import EndpointInterner

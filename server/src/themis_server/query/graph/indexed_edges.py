@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, IndexCondition, equality_spans, spans
 from themis_server.indexes.secondary.routes import Needs, RoutedLookup, RoutedMatches, routing_key
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.execution.index_scan import count_lookups
 from themis_server.query.graph.adjacency import Directions, Hop
 from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument, decode_edges

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
-from themis_server.query.execution.intervals import Bound, Lookup
+from themis_server.query.comparisons.intervals import Bound, Lookup
 from themis_server.query.values.canonical import canonical_id, canonical_key
 from themis_server.storage.references import UUID_CHARACTERS
 

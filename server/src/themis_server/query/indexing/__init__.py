@@ -2,9 +2,10 @@
 
 Replicas store the results, so they must depend on nothing but the document, and never change between releases.
 
-    expressions   the subset of AQL that an index may use, and its canonical text
-    evaluation    evaluates that subset
-    extractor     the entries of a document
-    copies        its copy in a global index
-    claims        whether it holds a value of a unique index
+    expressions         the subset of AQL that an index may use, and its canonical text
+    evaluation          evaluates that subset
+    extractor           the entries of a document
+    copies              its copy in a global index
+    claims              whether it holds a value of a unique index
+    constraint_values   what unique indexes and foreign keys see of it
 """

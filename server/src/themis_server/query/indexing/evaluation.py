@@ -8,8 +8,8 @@ from operator import methodcaller
 from typing import Any, Final, TypeAlias, cast
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution import operators
-from themis_server.query.execution.access import attribute, member
+from themis_server.query.expressions import operators
+from themis_server.query.expressions.access import attribute, member
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.expressions import parse_expression
 from themis_server.query.run import Run

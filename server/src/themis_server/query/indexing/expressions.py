@@ -14,8 +14,8 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, InvalidField, parse_field
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import QueryError
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
 from themis_server.query.parser import parse
 from themis_server.query.planner.resolver import function_of
 from themis_server.query.printer import to_aql

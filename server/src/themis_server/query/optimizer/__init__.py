@@ -50,6 +50,7 @@ by a test.
     direct_write         sends a single write without reading its document
     subquery_caching     evaluates uncorrelated subqueries once
     fragmentation        splits a plan for distributed execution
+    probe_pushdown       which filters, sorts and limits travel with a probe to other nodes
     scans                helpers for rules that rewrite scans
 """
 
@@ -134,7 +135,7 @@ RULES: Final = (
     Rule("ask-once", cache_subqueries),
 )
 READ_USED_ATTRIBUTES: Final = "read-used-attributes"
-"""Projection pushdown, which the code generator applies (see `codegen.projection`)."""
+"""Projection pushdown, which the code generator applies (see `planner.projection`)."""
 
 RUN_AT_THE_DATA: Final = "run-at-the-data"
 """Distributed execution, which applies to the entire plan (see `fragmentation`)."""

@@ -13,8 +13,8 @@ from typing import Final, NamedTuple
 
 from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.indexes.secondary.entries import Field
-from themis_server.query.execution.arithmetic_bounds import OPERATIONS_MAX
-from themis_server.query.execution.intervals import INTERVALS_MAX
+from themis_server.query.comparisons.arithmetic_bounds import OPERATIONS_MAX
+from themis_server.query.comparisons.intervals import INTERVALS_MAX
 from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
 from themis_server.query.optimizer.predicates import (
     NULL,

@@ -6,7 +6,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.steps import Block, Compute, Modify, Result, Step, Variable
 from themis_server.query.tree import Attribute, Call, Node

@@ -11,8 +11,8 @@ from typing import Literal as OneOf
 
 import msgspec
 
-from themis_server.query.codegen.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.analysis import defined_variables, is_pure
+from themis_server.query.planner.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,

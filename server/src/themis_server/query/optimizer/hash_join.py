@@ -7,7 +7,7 @@ from itertools import takewhile
 
 import msgspec
 
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.optimizer.index_ranges import without_unselective_range
 from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans

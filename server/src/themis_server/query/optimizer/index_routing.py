@@ -6,10 +6,10 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
-from themis_server.query.codegen.projection import variable_uses
 from themis_server.query.optimizer.index_ranges import route_of, union_route_of
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.graph_options import EdgeSource
+from themis_server.query.planner.projection import variable_uses
 from themis_server.query.planner.steps import GraphSearch, IndexRange, Scan
 
 

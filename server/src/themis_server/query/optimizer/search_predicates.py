@@ -7,7 +7,7 @@ from functools import partial
 from typing import Final, NamedTuple
 
 from themis_server.indexes.paths import path_step
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.optimizer.fulltext_search import analyzes_text
 from themis_server.query.optimizer.searches import SearchSite
 from themis_server.query.planner.analysis import is_pure, needs_element

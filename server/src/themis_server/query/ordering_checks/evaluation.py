@@ -8,8 +8,8 @@ from typing import Any, Final, cast
 import msgspec
 
 from themis_server.query.codegen.compiler import compile_plan
+from themis_server.query.comparisons.numeric_strings import describe_mismatch
 from themis_server.query.errors import MisorderedWriteError, Number, QueryError
-from themis_server.query.execution.numeric_strings import describe_mismatch
 from themis_server.query.optimizer import Optimizer
 from themis_server.query.planner.steps import Block, Parameter, Scan
 from themis_server.query.run import Run

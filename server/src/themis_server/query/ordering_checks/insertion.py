@@ -13,11 +13,11 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.query.codegen.projection import projections_of, variable_uses
 from themis_server.query.optimizer.predicates import NULL, binary, bound_to
 from themis_server.query.ordering_checks.evaluation import INPUTS, OrderingComparison, is_ordering
 from themis_server.query.planner.analysis import conjuncts, defined_variables, free_variables, is_pure, used_variables
 from themis_server.query.planner.effects import has_effect
+from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import (
     AggregateCall,
     Block,

@@ -4,10 +4,7 @@ The query is evaluated completely before its first write. Invariants: the writes
 one part; no part violates a constraint or cascades to a document that a later part writes.
 
     executor        evaluates the query, and again for the source rows that had conflicts
-    staging         the uncommitted writes, which spill to disk
-    sources         identifies source rows across evaluations; `planner.source_rows` prepares the plan for it
     dependencies    the order that constraints impose on the writes, and the writes that violate them
     schedule        groups source rows into units and orders them
     committer       packs units into parts and commits them
-    compact         vectors, a hash table and adjacency lists that take a few bytes per entry, and spill
 """

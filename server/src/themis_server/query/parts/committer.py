@@ -11,18 +11,18 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import value_at
-from themis_server.query.commit import Commit
-from themis_server.query.constraints import Document, Fields
+from themis_server.query.commit.constraints import Document, Fields
+from themis_server.query.commit.message import Commit
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.retries import back_off
 from themis_server.query.errors import Refusal
 from themis_server.query.parts.schedule import Schedule, Unit
-from themis_server.query.parts.sources import SourceRows
-from themis_server.query.parts.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import CommitResult, CommitStatus
-from themis_server.query.transactions.reads import StatementReads
 from themis_server.query.writes.large_documents import REPLACED_BYTES_MAX
 from themis_server.query.writes.missed_searches import validate_part
-from themis_server.query.writes.retries import back_off
+from themis_server.query.writes.sources import SourceRows
+from themis_server.query.writes.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.query.writes.write_set import entity_keys
 from themis_server.storage import values
 

@@ -15,13 +15,13 @@ from itertools import groupby, islice, pairwise
 from typing import Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import field_label
-from themis_server.query.constraint_values import constrained_attributes, signature
-from themis_server.query.constraints import Child, Document, Fields, Requirements
+from themis_server.query.buffers.compact import ABSENT, Adjacency, KeyTable, Vector
+from themis_server.query.commit.constraints import Child, Document, Fields, Requirements
 from themis_server.query.errors import Number, Refusal
-from themis_server.query.parts.compact import ABSENT, Adjacency, KeyTable, Vector
-from themis_server.query.parts.sources import SourceRows
-from themis_server.query.parts.staging import KEY_BYTES, StagingArea, decode_document
+from themis_server.query.indexing.constraint_values import constrained_attributes, signature
 from themis_server.query.planner.source_rows import IndivisibleError
+from themis_server.query.writes.sources import SourceRows
+from themis_server.query.writes.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.storage import exact_json, values
 

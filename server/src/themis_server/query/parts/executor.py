@@ -14,15 +14,23 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from themis_server.query.constraint_values import constrained_attributes, signature
-from themis_server.query.constraints import Constraints
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.commit.constraints import Constraints
+from themis_server.query.commit.retries import Conflict, NotAtomic, with_retries
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
-from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.indexing.constraint_values import constrained_attributes, signature
 from themis_server.query.parts.committer import Committer, PostponedPart
 from themis_server.query.parts.dependencies import Dependencies, Violation
 from themis_server.query.parts.schedule import Schedule
-from themis_server.query.parts.sources import SourceRows, diverged
-from themis_server.query.parts.staging import (
+from themis_server.query.planner.source_rows import IndivisibleError, TrackedPlan, track_source_rows
+from themis_server.query.planner.steps import Block, Modify
+from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds
+from themis_server.query.store import CommitStatus, TransactionLimits
+from themis_server.query.writes.atomic import encode_rows, row_too_large
+from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.sources import SourceRows, diverged
+from themis_server.query.writes.staging import (
     PLACEHOLDER_PREFIXES,
     BeforeImages,
     Revisions,
@@ -30,15 +38,7 @@ from themis_server.query.parts.staging import (
     StagingContext,
     decode_document,
 )
-from themis_server.query.planner.source_rows import IndivisibleError, TrackedPlan, track_source_rows
-from themis_server.query.planner.steps import Block, Modify
-from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds
-from themis_server.query.store import CommitStatus, TransactionLimits
-from themis_server.query.writes.atomic import encode_rows, row_too_large
-from themis_server.query.writes.context import WriteContext, WriteId
-from themis_server.query.writes.retries import Conflict, NotAtomic, with_retries
 from themis_server.query.writes.tracking_store import begin_evaluation
-from themis_server.query.writing_store import WritingStore
 
 _PROGRESS_STEP: Final = 1000
 _SPILL_AT: Final = 0.15

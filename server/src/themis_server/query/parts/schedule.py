@@ -11,12 +11,12 @@ from collections.abc import Iterator, Sequence
 from itertools import chain, pairwise
 from typing import Final, NamedTuple
 
-from themis_server.query.constraints import Fields
-from themis_server.query.parts.compact import ABSENT, Adjacency, Vector
+from themis_server.query.buffers.compact import ABSENT, Adjacency, Vector
+from themis_server.query.commit.constraints import Fields
 from themis_server.query.parts.dependencies import Dependencies
-from themis_server.query.parts.sources import SourceRows
-from themis_server.query.parts.staging import StagingArea
 from themis_server.query.planner.source_rows import IndivisibleError
+from themis_server.query.writes.sources import SourceRows
+from themis_server.query.writes.staging import StagingArea
 
 _FINISHED: Final = (1 << 31) - 1
 

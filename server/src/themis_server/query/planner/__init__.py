@@ -23,6 +23,7 @@ write_analysis    what a plan writes, and how it can be retried
 revisions         whether it computes with an uncommitted _rev
 revision_taint    where a value may hold one
 document_paths    the expressions that select a part of a document
+projection        which parts of each document a plan uses
 vector_searches   the approximate vector searches in a plan
 inline_checks     what makes a plan safe for the event loop
 """

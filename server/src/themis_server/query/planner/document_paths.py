@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from themis_server.indexes.paths import AttributePath, path_name, path_step
-from themis_server.query.execution.documents import SYSTEM_ATTRIBUTES
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.planner.steps import Variable
 from themis_server.query.tree import Attribute, Element, Expansion, Index, Literal, Node
 

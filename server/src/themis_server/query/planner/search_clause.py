@@ -73,7 +73,7 @@ class SearchTranslator:
         self._resolve = resolve
         self._constant = constant
         self._query_terms: dict[int, list[Node]] = {}
-        """For the documents of a variable, what is looked for in them (see `execution.text_scores.relevance`)."""
+        """For the documents of a variable, what is looked for in them (see `fulltext.scores.relevance`)."""
 
     def filter(self, condition: Node, variable: Variable, collection: Collection) -> Node:
         """Translate the SEARCH condition of a loop variable into a filter condition."""

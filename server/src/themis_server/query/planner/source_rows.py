@@ -2,7 +2,7 @@
 
 A source row is a row of an outermost loop, or a group of a COLLECT. A segment is the steps from the first write in such
 a loop to the last. Loops of one family have the same source rows: they go over the same array or collection, or over
-the results of another. The actions are methods of `parts.sources.SourceRows`:
+the results of another. The actions are methods of `writes.sources.SourceRows`:
 
     FOR j IN jobs             open, FOR j IN jobs
       REMOVE j IN jobs          s = enter(j._id), REMOVE j IN jobs for s

@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
-from themis_server.query.execution.numeric_strings import RowChecker
+from themis_server.query.comparisons.numeric_strings import RowChecker
 from themis_server.query.planner.graph_options import AlgorithmOptions, EdgeSource, EdgeWeight, WalkOptions
 from themis_server.query.store import Collection
 from themis_server.query.tree import Node
@@ -123,7 +123,7 @@ class Step(Node, frozen=True, kw_only=True):
 
 
 class Restriction(Node, frozen=True):
-    """A condition other than equality on an index field (see `execution.intervals`).
+    """A condition other than equality on an index field (see `comparisons.intervals`).
 
     The operator is a comparison, `NOT IN` or `STARTS_WITH`; or one that casts the field to a string: `PREFIX`, `LIKE`,
     `ILIKE` (which ignores case) or `=~`. With `ARITHMETIC`, the value has the arguments of `arithmetic_bounds.solve`.
@@ -533,7 +533,7 @@ class Modify(Step, frozen=True):
 
 
 class SourceTracking(Step, frozen=True):
-    """Calls a method of `parts.sources.SourceRows` for the loop or segment with a `number` (see `source_rows`)."""
+    """Calls a method of `writes.sources.SourceRows` for the loop or segment with a `number` (see `source_rows`)."""
 
     variable: Variable
     action: str

@@ -11,8 +11,8 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.store import Collection, FragmentRows
-from themis_server.query.writing_store import WritingStore
 
 
 class Selection(msgspec.Struct, frozen=True, array_like=True):

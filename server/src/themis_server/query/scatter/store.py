@@ -19,6 +19,7 @@ from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, docum
 from themis_server.indexes.secondary.ordered import in_batches, position_of, representatives
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.lru import LruCache
+from themis_server.query.commit.writing_store import CommitService, WriteInspector, WritingStore
 from themis_server.query.errors import QueryError
 from themis_server.query.scatter.probes import (
     NO_MATCHES,
@@ -32,7 +33,6 @@ from themis_server.query.scatter.probes import (
     Status,
 )
 from themis_server.query.store import Collection, Searcher, TransactionLimits
-from themis_server.query.writing_store import CommitService, WriteInspector, WritingStore
 from themis_server.storage.pages import STEP, Pair, bytes_of, page_capacity, paged
 from themis_server.storage.references import EDGE_ENDPOINTS
 

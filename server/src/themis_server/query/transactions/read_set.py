@@ -14,7 +14,18 @@ from typing import Final
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Ties
 from themis_server.indexes.secondary.range_reads import IndexSpan, Measure, RangeRead, disjoint
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.query.constraints import Child, Requirements
+from themis_server.query.commit.constraints import Child, Requirements
+from themis_server.query.commit.pending import OpenTransaction
+from themis_server.query.commit.reads import (
+    READS_MAX,
+    CollectionReads,
+    Listing,
+    PointsRead,
+    StatementReads,
+    points_digest,
+)
+from themis_server.query.commit.retries import Conflict, RestartError
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import UnsupportedError
 from themis_server.query.store import (
     Collection,
@@ -23,18 +34,7 @@ from themis_server.query.store import (
     SeriesQuery,
 )
 from themis_server.query.transactions.ordered_reads import OrderedProgress
-from themis_server.query.transactions.pending import OpenTransaction
 from themis_server.query.transactions.read_log import ReadLog
-from themis_server.query.transactions.reads import (
-    READS_MAX,
-    CollectionReads,
-    Listing,
-    PointsRead,
-    StatementReads,
-    points_digest,
-)
-from themis_server.query.writes.retries import Conflict, RestartError
-from themis_server.query.writing_store import WritingStore
 from themis_server.storage.pages import Pair
 
 SCANNED_MAX: Final = 1000

@@ -17,15 +17,15 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.query.commit import Commit
+from themis_server.query.commit.message import Commit
+from themis_server.query.commit.retries import Conflict, NotAtomic, RestartError, needs_revisions, with_retries
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError, UnsupportedError
-from themis_server.query.execution.journal import Journal, SupersededError, committed_result
 from themis_server.query.store import CommitResult, CommitStatus
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic_writes import AtomicWrites
 from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.journal import Journal, SupersededError, committed_result
 from themis_server.query.writes.placeholders import random_prefix, with_revisions
-from themis_server.query.writes.retries import Conflict, NotAtomic, RestartError, needs_revisions, with_retries
 from themis_server.query.writes.tracking_store import begin_evaluation
 from themis_server.query.writes.write_log import BATCH_MAX
 from themis_server.storage import exact_json

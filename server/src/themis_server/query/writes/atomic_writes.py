@@ -7,19 +7,10 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.query.commit import Commit
-from themis_server.query.errors import Number
-from themis_server.query.parts.compact import ABSENT
-from themis_server.query.planner.steps import ModifyOptions
-from themis_server.query.store import Collection
-from themis_server.query.transactions.read_log import CONTRADICTORY
-from themis_server.query.transactions.read_set import ReadSet
-from themis_server.query.transactions.reads import CollectionReads, StatementReads
-from themis_server.query.writes.context import WriteContext, WriteId
-from themis_server.query.writes.missed_searches import MissedSearch, report_escalated
-from themis_server.query.writes.pending_write import PendingWrite
-from themis_server.query.writes.placeholders import numbers_in, with_revisions
-from themis_server.query.writes.retries import (
+from themis_server.query.buffers.compact import ABSENT
+from themis_server.query.commit.message import Commit
+from themis_server.query.commit.reads import CollectionReads, StatementReads
+from themis_server.query.commit.retries import (
     Conflict,
     NotAtomic,
     RestartError,
@@ -27,6 +18,15 @@ from themis_server.query.writes.retries import (
     too_large,
     too_many_writes,
 )
+from themis_server.query.errors import Number
+from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.store import Collection
+from themis_server.query.transactions.read_log import CONTRADICTORY
+from themis_server.query.transactions.read_set import ReadSet
+from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.missed_searches import MissedSearch, report_escalated
+from themis_server.query.writes.pending_write import PendingWrite
+from themis_server.query.writes.placeholders import numbers_in, with_revisions
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection, entity_keys
 from themis_server.storage.writes import Write, WriteOp
 

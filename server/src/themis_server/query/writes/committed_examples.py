@@ -9,10 +9,10 @@ from collections.abc import Callable, Iterable
 from itertools import chain
 from typing import Any
 
-from themis_server.query.execution.example_index import ExampleIndex
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
-from themis_server.query.writing_store import WritingStore
+from themis_server.query.writes.example_index import ExampleIndex
 from themis_server.storage.pages import Pair
 
 ExampleOf = Callable[[bytes, bytes], list[Any]]

@@ -8,13 +8,13 @@ from typing import Final, NamedTuple, cast
 
 import msgspec
 
-from themis_server.query.constraint_values import KnownViolations, constraint_fields
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, Refusal
+from themis_server.query.indexing.constraint_values import KnownViolations, constraint_fields
 from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection
 from themis_server.query.writes.key_numbers import KeyNumbers
-from themis_server.query.writing_store import WritingStore
 
 _KEY_SEED_BITS: Final = 128
 

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from themis_server.query.parts.compact import ABSENT, UuidMap
+from themis_server.query.buffers.compact import ABSENT, UuidMap
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
-from themis_server.query.writing_store import WritingStore
 
 _BLOCK_MAX: Final = 10_000
 _AHEAD_SHARE: Final = 8

@@ -25,15 +25,15 @@ from themis_server.indexes.secondary.range_reads import (
     disjoint,
     version_digest,
 )
+from themis_server.query.commit.reads import READS_MAX, CollectionReads, StatementReads
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
-from themis_server.query.transactions.reads import READS_MAX, CollectionReads, StatementReads
+from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.values.order import fingerprint
 from themis_server.query.writes.committed_examples import CommittedExamples, ExampleOf
 from themis_server.query.writes.context import Findings, WriteContext
-from themis_server.query.writes.overlay import Overlay
-from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 

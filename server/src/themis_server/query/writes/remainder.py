@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from themis_server.query.execution.row_buffer import RowBuffer
+from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.run import Run
 from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.pending_write import PendingWrite

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from themis_server.query.parts.compact import ABSENT, UuidMap
+from themis_server.query.buffers.compact import ABSENT, UuidMap
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.writes.version_runs import AMBIGUOUS, VersionRuns
 

@@ -11,18 +11,18 @@ from copy import copy
 from functools import partial
 from typing import Any, Final
 
-from themis_server.query.commit import Atomicity, Commit
-from themis_server.query.execution.row_buffer import RowBuffer
-from themis_server.query.parts.compact import ABSENT
+from themis_server.query.buffers.compact import ABSENT
+from themis_server.query.buffers.row_buffer import RowBuffer
+from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.retries import Conflict
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
-from themis_server.query.transactions.reads import StatementReads
+from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.context import Checkpoint, WriteContext
 from themis_server.query.writes.missed_searches import SearchValidator, validate_part
-from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.remainder import Remainder
-from themis_server.query.writes.retries import Conflict
 from themis_server.query.writes.tracking_store import begin_evaluation
 from themis_server.query.writes.write_log import BATCH_MAX, WriteLog
 from themis_server.query.writes.write_set import WriteSet, WrittenCollection, entity_keys

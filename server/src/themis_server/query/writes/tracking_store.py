@@ -17,7 +17,8 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.query.execution.search_warnings import UNCOMMITTED, warn_of_scan
+from themis_server.query.commit.retries import back_off
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
@@ -33,14 +34,13 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.transactions.earlier_writes import EarlierWrites
+from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.transactions.read_set import Fetch, ReadSet
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.remainder import Remainder
-from themis_server.query.writes.retries import back_off
+from themis_server.query.writes.search_warnings import UNCOMMITTED, warn_of_scan
 from themis_server.query.writes.seen_versions import SeenVersions
 from themis_server.query.writes.write_set import WriteSet
-from themis_server.query.writing_store import WritingStore
 from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 

@@ -13,12 +13,12 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.query.commit import Commit
+from themis_server.query.commit.message import Commit
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.execution.journal import Batch, Journal
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import WriteOutcome, WriteStatus
-from themis_server.query.writing_store import WritingStore
+from themis_server.query.writes.journal import Batch, Journal
 from themis_server.storage.writes import Write
 
 BATCH_MAX: Final = 1000

@@ -18,22 +18,22 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.query.constraint_values import constrained_values
-from themis_server.query.constraints import Constraints
-from themis_server.query.parts.compact import ABSENT, UuidMap
-from themis_server.query.parts.sources import SourceRows
+from themis_server.query.buffers.compact import ABSENT, UuidMap
+from themis_server.query.buffers.records import Records
+from themis_server.query.commit.constraints import Constraints
+from themis_server.query.commit.retries import needs_revisions
+from themis_server.query.indexing.constraint_values import constrained_values
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
+from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.query.writes.missed_searches import SearchValidator
-from themis_server.query.writes.overlay import Overlay
 from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.placeholders import first_placeholder, numbers_in
-from themis_server.query.writes.records import Records
 from themis_server.query.writes.remainder import Remainder
-from themis_server.query.writes.retries import needs_revisions
 from themis_server.query.writes.seen_versions import SeenVersions
+from themis_server.query.writes.sources import SourceRows
 from themis_server.storage import values
 from themis_server.storage.writes import Write
 

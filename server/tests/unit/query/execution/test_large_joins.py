@@ -12,9 +12,10 @@ from server.tests.unit.query.execution.test_spilling import documents, exact, fi
 from server.tests.unit.query.helpers import run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import key_of
+from themis_server.query.buffers import sorted_runs
 from themis_server.query.codegen import joins
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import hash_join, sorted_runs, spilled_table
+from themis_server.query.execution import hash_join, spilled_table
 from themis_server.query.execution.spilled_table import SpilledTable
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from server.tests.unit.query.helpers import people, run_query, tight_space
-from themis_server.query.execution.example_index import ExampleIndex
-from themis_server.query.parts import compact
+from themis_server.query.buffers import compact
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.values.order import equal, fingerprint
+from themis_server.query.writes.example_index import ExampleIndex
 
 VALUES: list[Any] = [None, False, True, 0, -0.0, 1, 1.0, 1.5, "1", 2**53 + 1, 2.0**53, 2**53, [], [None], [1], [True]]
 VALUES += [[1.0, None], [None, 1], {}, {"a": None}, {"a": 1, "b": [2]}, {"b": [2.0], "a": 1}, ["a", 1], {"a": 1}]

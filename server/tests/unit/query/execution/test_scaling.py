@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from server.tests.unit.query.helpers import people, rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.execution.operators import is_in
+from themis_server.query.expressions.operators import is_in
 from themis_server.query.values.order import equal
 
 _VALUES = st.sampled_from([None, True, False, 0, 1, 1.0, 2, "a", "b", "", [1], [True], {"a": 1}]) | st.integers(0, 40)

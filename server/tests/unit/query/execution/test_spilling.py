@@ -19,8 +19,9 @@ from server.tests.unit.query.helpers import ClusterStore, QueryOutput, ample_spa
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import key_of
 from themis_server.query.aggregates import AGGREGATES
+from themis_server.query.buffers import sorted_runs
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import grouping, sorted_runs
+from themis_server.query.execution import grouping
 from themis_server.query.store import TransactionLimits
 
 AWKWARD = [

@@ -10,7 +10,7 @@ import pytest
 
 from server.tests.unit.query.helpers import run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.execution.documents import FieldReader
+from themis_server.query.documents.decoding import FieldReader
 
 pytestmark = pytest.mark.medium
 

@@ -14,7 +14,7 @@ from server.tests.unit.query.respelling import AWKWARD, SHAPES, Speller, any_con
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.lru import LruCache
 from themis_server.query import planning
-from themis_server.query.execution import intervals
+from themis_server.query.comparisons import intervals
 from themis_server.query.optimizer import normalization, predicates
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals

@@ -14,7 +14,6 @@ from server.tests.unit.query.helpers import NOW_MS, ClusterStore
 from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.routes import IndexRoute
-from themis_server.query.codegen import projection
 from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.engine import Statement, explain
 from themis_server.query.explain import format_plan
@@ -24,6 +23,7 @@ from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joi
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
+from themis_server.query.planner import projection
 
 pytestmark = pytest.mark.medium
 

@@ -1,0 +1,193 @@
+"""Detects a number that is stored as a string and ordered against a number, for a warning and for `ordering_checks`.
+
+AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended. An ISO 8601 duration
+counts as a numeric string too: its number is its seconds.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from decimal import Decimal
+from functools import partial
+from typing import Any, Final, NamedTuple, Protocol
+
+from themis_server.indexes.secondary.entries import Index, Span
+from themis_server.query.comparisons.intervals import Bound, spans_of
+from themis_server.query.errors import Number
+from themis_server.query.run import Run
+from themis_server.query.values.arrays import NUMBERS
+from themis_server.query.values.casts import is_numeric_text, to_number
+from themis_server.query.values.order import compare
+from themis_server.query.values.timestamps import check_timestamps, is_date, midnights, misordered_ranges
+from themis_server.schema.durations import duration_seconds
+
+_CHARACTERS_SHOWN: Final = 40
+_PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
+_NUMERIC_STRINGS: Final = (("+", ":"), ("P-", "PT:"))
+"""Bounds of the strings that begin with a sign, a point or a digit, and of the other durations."""
+_ALL_NUMBERS: Final = (True, "")
+"""The values right below and right above all numbers."""
+
+
+def _by_value(operand: Any) -> int | float:
+    seconds = duration_seconds(operand) if operand.__class__ is str else None
+    return to_number(operand) if seconds is None else seconds
+
+
+def _holds_number(text: str) -> bool:
+    return is_numeric_text(text) or duration_seconds(text) is not None
+
+
+def check_ordering(run: Run, left: Any, right: Any) -> None:
+    """Warn, once for each query, if one value is a number and the other one a string that holds a number.
+
+    Two strings are checked as timestamps, for `left < right` or `left >= right`.
+    """
+    text, number = (left, right) if left.__class__ is str else (right, left)
+    if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
+        if not run.orders_by_value:
+            run.mismatch = text, number
+        run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
+    elif number.__class__ is str:
+        check_timestamps(run, left, right)
+
+
+def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
+    """Warn if the values of a sort key have numbers and numeric strings among them; return the first of each."""
+    number = text = None
+    for value in values:
+        if number is None and value.__class__ in NUMBERS:
+            number = value
+        elif text is None and value.__class__ is str and _holds_number(value):
+            text = value
+        if number is not None and text is not None:
+            check_ordering(run, text, number)
+            break
+    return number, text
+
+
+def describe_mismatch(text: str, number: object) -> str:
+    """Return the problem and its remedy."""
+    if isinstance(number, str):
+        return (
+            f'the decimals "{text[:_CHARACTERS_SHOWN]}" and "{number[:_CHARACTERS_SHOWN]}" are strings, and are '
+            "ordered as text; use TO_NUMBER() on both, or store decimals as numbers"
+        )
+    other = "a range of numbers" if number == sys.float_info.max else f"the number {number}"
+    remedy = "use TO_NUMBER() on the string, or store the value as a number"
+    if not is_numeric_text(text):
+        remedy = "store durations as seconds, as connect does when it writes a typed document back"
+    return (
+        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other}, and every string is greater '
+        f"than every number; {remedy}"
+    )
+
+
+def compare_operands(run: Run, left: Any, right: Any) -> int:
+    """Like `compare`, for the operands of an ordering comparison. It records a numeric string that meets a number."""
+    by_type = compare(left, right)
+    text, number = (left, right) if left.__class__ is str else (right, left)
+    if run.orders_by_value and _are_decimal_strings(left, right):
+        order = int(Decimal(left).compare(Decimal(right)))
+        if order != by_type:
+            run.mismatch = left, right
+        return order
+    if text.__class__ is not str or number.__class__ not in NUMBERS or not _holds_number(text):
+        return by_type
+    order = compare(_by_value(left), _by_value(right)) if run.orders_by_value else by_type
+    if order != by_type or not run.orders_by_value:  # an error should name values for which the two orders differ
+        run.mismatch = text, number
+    return order
+
+
+def _are_decimal_strings(left: Any, right: Any) -> bool:
+    """Without a decimal point, strings of digits are more likely keys or codes."""
+    are_plain = all([one.__class__ is str and _PLAIN_DECIMAL.fullmatch(one) for one in (left, right)])
+    return are_plain and ("." in left or "." in right)
+
+
+class RowChecker(Protocol):
+    """The part of an `OrderingCheck` that the optimizer does not see."""
+
+    @property
+    def has_scans(self) -> bool:
+        """Whether a document that a scan leaves out may cause the write, as in a test for absence."""
+        ...
+
+    def has_decimal_bound(self, params: Mapping[str, Any]) -> bool:
+        """Whether a comparison has a numeric string for a bound, as an SDK sends a decimal."""
+        ...
+
+    def start(self, run: Run, params: Mapping[str, Any]) -> Callable[[list[Any]], None]:
+        """Return a function that takes the inputs of a row, and may raise `QueryError`."""
+        ...
+
+
+class LazyCheck:
+    """An `OrderingCheck` in one evaluation of a plan, started on first use."""
+
+    def __init__(self, checker: RowChecker, run: Run, params: Mapping[str, Any]) -> None:
+        run.seeks_mismatch |= checker.has_scans
+        self.has_decimal_bound = checker.has_decimal_bound(params)
+        """Two strings are compared without setting `Run.mismatch`, so every row then needs the check."""
+        self._start = partial(checker.start, run, params)
+        self._check: Callable[[list[Any]], None] | None = None
+
+    def __call__(self, inputs: list[Any]) -> None:
+        """Check a row; raises `QueryError`."""
+        self._check = self._check or self._start()
+        self._check(inputs)
+
+
+class TypeMismatch(NamedTuple):
+    """A bound, and the ranges of the values that `check_ordering` may warn of when they are compared with it."""
+
+    bound: Any
+    ranges: tuple[tuple[Any, Any], ...]
+
+    def spans(self, index: Index, equal: Sequence[Sequence[Any]]) -> list[Span] | None:
+        """Return where an index has such values; None if it cannot tell."""
+        found: list[Span] = []
+        for low, high in self.ranges:
+            if (some := spans_of(index, equal, Bound(low), Bound(high))) is None:
+                return None
+            found += some
+        return list(dict.fromkeys(found))
+
+
+def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
+    """Return the values to warn of when they are compared with any of some bounds."""
+    others = [bound for bound in bounds if bound is not None and not is_date(bound.value)]
+    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in others]
+    return list({one.ranges: one for one in found if one is not None}.values())
+
+
+def midnight_mismatches(low: Bound | None, high: Bound | None) -> list[TypeMismatch]:
+    """Return the midnights that `> date` wrongly includes, and that `<= date` wrongly leaves out."""
+    bounds = [bound for bound, is_open in ((low, True), (high, False)) if bound and bound.is_open is is_open]
+    return [TypeMismatch(bound.value, (midnights(bound.value),)) for bound in bounds if is_date(bound.value)]
+
+
+def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
+    """Return the values to warn of that an index range with these bounds leaves out."""
+    if high is not None and high.warns and high.value.__class__ in NUMBERS:
+        return TypeMismatch(high.value, _NUMERIC_STRINGS)
+    if (
+        low is not None
+        and (others := misordered_ranges(low.value, with_prefixes=not low.is_open))
+        and others[0][0] < low.value
+    ):
+        return TypeMismatch(low.value, others)
+    if (
+        high is not None
+        and (others := misordered_ranges(high.value, with_prefixes=False))
+        and others[-1][0] > high.value
+    ):
+        return TypeMismatch(high.value, others)
+    if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
+        return TypeMismatch(low.value, (_ALL_NUMBERS,))
+    if high is not None and not high.is_open and is_date(high.value):
+        return TypeMismatch(high.value, (midnights(high.value),))
+    return None

@@ -1,0 +1,238 @@
+"""The journal of a query with an idempotency key: a write-ahead log in one replicated record.
+
+An atomic query only stores its result there, with its commit. Otherwise each batch of writes is appended by compare-
+and-swap before it is sent, and shards apply it at most once under its number. A retry resends the batches to learn
+their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
+the batches.
+
+If the batches outgrow the record, or the query stages its parts, the request becomes the owner of the record instead,
+and no other request can resume it.
+"""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Iterable, Mapping, Sequence
+from hashlib import blake2b
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.writing_store import WritingStore
+from themis_server.query.errors import Refusal
+from themis_server.query.run import Run, Stats
+from themis_server.query.store import Collection, Receipt
+from themis_server.storage import exact_json
+from themis_server.storage.writes import Write, WriteOp
+
+RECORD_BYTES_MAX: Final = 1 << 20
+SEED_BITS: Final = 63
+_BATCHES_MAX: Final = 64
+"""The record is rewritten for each batch."""
+
+
+class Batch(NamedTuple):
+    """A streamed commit, with the before-image of each write."""
+
+    number: int
+    commit: Commit
+    before: Sequence[bytes | None]
+
+
+class _StoredBatch(msgspec.Struct, frozen=True, array_like=True):
+    """A `Batch` in the format that all releases since 0.4 read, so that any node can resume the query."""
+
+    number: int
+    collection: Collection
+    changes: Sequence[_StoredWrite]
+    before: Sequence[bytes | None]
+    atomic: bool
+    reads: StatementReads | None = None
+
+
+class _StoredWrite(msgspec.Struct, frozen=True, array_like=True):
+    uuid: bytes
+    name: str
+    document: bytes | None
+    expect: tuple[int, ...] | None = None
+    is_update: bool = False
+
+
+def _pack(batch: Batch) -> _StoredBatch:
+    number, commit, before = batch
+    (collection,), updates = commit.collections.values(), set(commit.updates)
+    changes = [
+        _StoredWrite(one.uuid, one.name, one.document or None, one.expect, at in updates)
+        for at, one in enumerate(commit.writes)
+    ]
+    return _StoredBatch(number, collection, changes, before, commit.atomicity is Atomicity.SHARD, commit.reads)
+
+
+def _unpack(stored: _StoredBatch) -> Batch:
+    number, writes = stored.collection.id, []
+    for one in stored.changes:
+        op = WriteOp.PUT if one.document else WriteOp.DELETE
+        writes.append(Write(op, number, one.uuid, one.document or b"", one.expect, name=one.name))
+    updates = [at for at, one in enumerate(stored.changes) if one.is_update]
+    atomicity = Atomicity.SHARD if stored.atomic else Atomicity.DOCUMENT
+    commit = Commit({number: stored.collection}, writes, updates, reads=stored.reads, is_part=True, atomicity=atomicity)
+    return Batch(stored.number, commit, stored.before)
+
+
+class Result(msgspec.Struct, frozen=True, array_like=True):
+    """A query's outcome: an error (number, detail, offset), or rows as compressed JSON (None: too large)."""
+
+    stats: Stats
+    warnings: list[tuple[int, str]]
+    rows: bytes | None = None
+    error: tuple[int, str, int | None] | None = None
+    refusal: Refusal | None = None
+    placeholder_prefix: bytes = b""
+    """Set if the rows were recorded by a commit, with placeholders for its versions (see `placeholders`)."""
+
+
+class _Record(msgspec.Struct, frozen=True, array_like=True):
+    seed: int
+    now_ms: int
+    batches: Sequence[_StoredBatch] = ()
+    owner: int = 0
+    result: Result | None = None
+    namespace_created_ms: int = 0
+    """Set by the node, since the query may create its namespace; 0 if unknown."""
+
+
+class SupersededError(Exception):
+    """Another request with the same key has advanced the journal, which has been reloaded."""
+
+
+_encode: Final = msgspec.msgpack.Encoder().encode
+_encode_sorted: Final = exact_json.rounding_encoder("sorted")
+_decode: Final = msgspec.msgpack.Decoder(_Record).decode
+
+
+def with_namespace(record: bytes, created_ms: int) -> bytes:
+    """Return a stored record that names the identity of its query's namespace."""
+    return _encode(msgspec.structs.replace(_decode(record), namespace_created_ms=created_ms))
+
+
+def namespace_of(record: bytes) -> int:
+    """Return what `with_namespace` has set, or 0."""
+    return _decode(record).namespace_created_ms if record else 0
+
+
+def compress_rows(json: Iterable[bytes]) -> bytes | None:
+    """Compress the pieces of a JSON array of rows for a `Result`; None if they exceed the record's size limit."""
+    compressor, packed = zlib.compressobj(1), bytearray()
+    for piece in json:
+        packed += compressor.compress(piece)
+        if len(packed) > RECORD_BYTES_MAX:
+            return None
+    packed += compressor.flush()
+    return bytes(packed) if len(packed) <= RECORD_BYTES_MAX else None
+
+
+def describe_request(namespace: str, text: str, params: Mapping[str, Any]) -> bytes:
+    """Return what a retry has in common with the first request: options may differ."""
+    return _encode_sorted([namespace, text, params])
+
+
+def fingerprint_of(request: bytes) -> bytes:
+    """Return the stored digest of `describe_request`."""
+    return blake2b(request, digest_size=16).digest()
+
+
+def committed_result(run: Run, rows: bytes, prefix: bytes) -> Result:
+    """Return the result for a commit to record. `rows` is a JSON array, perhaps with placeholders of that prefix."""
+    warnings = [(int(number), detail) for number, detail in run.warnings]
+    return Result(run.stats, warnings, compress_rows([rows]), placeholder_prefix=prefix if prefix in rows else b"")
+
+
+def finished_record(seed: int, now_ms: int, result: Result) -> bytes:
+    """Return the record of a query that has ended."""
+    return _encode(_Record(seed, now_ms, result=result))
+
+
+class Journal:
+    """One request's view of the journal."""
+
+    def __init__(self, store: WritingStore, key: str, request: bytes, *, seed: int, now_ms: int) -> None:
+        """Read the record of a key. The store rejects it if it belongs to a different `request`.
+
+        `seed` and `now_ms` are used unless an earlier request has set them. The seed also identifies this request.
+        """
+        self._store = store
+        self._key = key
+        self._fingerprint = fingerprint_of(request)
+        self._request_id = seed
+        self._stored = store.commits.swap_record(key, self._fingerprint, None, b"")
+        self.record = _decode(self._stored) if self._stored else _Record(seed, now_ms)
+
+    @property
+    def is_owned_by_another(self) -> bool:
+        """Whether another, unfinished request has outgrown the journal."""
+        return self.record.owner not in (0, self._request_id)
+
+    @property
+    def is_begun(self) -> bool:
+        """Whether some request has recorded anything."""
+        return bool(self._stored)
+
+    def receipt(self, result: Result) -> Receipt:
+        """Return the record with which a commit finishes the journal."""
+        return Receipt(self._key, self._fingerprint, finished_record(self.record.seed, self.record.now_ms, result))
+
+    def recorded_versions(self) -> list[int]:
+        """Return the versions of the commit that finished the journal. They are stored beside the record."""
+        receipt = Receipt(self._key, self._fingerprint, self._stored)
+        return self._store.commits.commit(Commit({}, (), receipt=receipt)).versions
+
+    def reload(self) -> None:
+        """Read the record again."""
+        self._load(self._store.commits.swap_record(self._key, self._fingerprint, None, b""))
+
+    def batches_from(self, number: int) -> list[Batch]:
+        """Return the recorded batches that have at least this number."""
+        return [_unpack(stored) for stored in self.record.batches if stored.number >= number]
+
+    def key_of(self, batch: Batch) -> str:
+        """Return the idempotency key of a batch. Client keys cannot contain a newline, so there is no collision."""
+        return f"{self._key}\n{self.record.seed}\n{batch.number}"
+
+    def append(self, batch: Batch) -> None:
+        """Record a batch that is about to be sent; raises `SupersededError`."""
+        record = self.record
+        if record.owner:
+            return
+        longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)])
+        fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
+        self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
+
+    def take_ownership(self) -> None:
+        """Record that writes follow which no other request can resume; raises `SupersededError`."""
+        if not self.record.owner:
+            self._swap(_Record(self.record.seed, self.record.now_ms, owner=self._request_id))
+
+    def discard(self, batch: Batch) -> None:
+        """Omit a batch that wrote nothing from the next swap. Its shards retain that outcome."""
+        batches = [other for other in self.record.batches if other.number != batch.number]
+        self.record = msgspec.structs.replace(self.record, batches=batches)
+
+    def finish(self, result: Result) -> None:
+        """Record how the query ended; raises `SupersededError`."""
+        self._swap(_Record(self.record.seed, self.record.now_ms, result=result))
+
+    def _swap(self, record: _Record) -> None:
+        encoded = _encode(record)
+        found = self._store.commits.swap_record(self._key, self._fingerprint, self._stored, encoded)
+        if not found:  # the record has expired meanwhile
+            found = self._store.commits.swap_record(self._key, self._fingerprint, b"", encoded)
+        if found != encoded:
+            self._load(found)
+            raise SupersededError
+        self._stored, self.record = encoded, record
+
+    def _load(self, stored: bytes) -> None:
+        if stored:
+            self._stored, self.record = stored, _decode(stored)
