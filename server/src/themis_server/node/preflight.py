@@ -7,7 +7,7 @@ from themis_server.errors import StartRefusedError
 from themis_server.metadata import access, transitions
 from themis_server.metadata.fencing import Fence
 from themis_server.metadata.topology import Topology
-from themis_server.node import first_start
+from themis_server.node import first_start, upgrade_gate
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.local_values import DiskMetadataCache
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
@@ -31,6 +31,8 @@ def check_start(config: Config, identity: Identity, databases: Databases, keys: 
     seen, groups = Fence(local).seen, log.groups()
     check_store_kind(config, seen, groups)
     configured_etcd(config)
+    if seen is not None and (why := upgrade_gate.unfinalized(seen)) is not None:
+        raise StartRefusedError(f"node {config.node.id!r} cannot start with {config.node.data_dir}: {why}")
     authorizer = PeerAuthorizer(config, identity, seen)
     if config.peer.enabled:
         PeerPort(config, authorizer)

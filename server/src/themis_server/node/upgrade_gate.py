@@ -2,6 +2,9 @@
 
 A stopped cluster may restart on any later release, but the code has fallbacks only for the previous one. So until all
 nodes have started, none serves data or runs tasks that write it.
+
+A cluster that runs the previous release without having finalized it is as far behind, but may still want to go back.
+It is not taken for one that skips a release.
 """
 
 from __future__ import annotations
@@ -15,7 +18,7 @@ from themis_server.config import Config
 from themis_server.metadata import releases
 from themis_server.metadata.topology import NodeReport, Topology, TopologyView
 
-RELEASE_MIN: Final = "0.6"
+RELEASE_MIN: Final = "0.7"
 """The previous release. Its features are used without a gate."""
 OPERATIONS: Final = frozenset(
     {
@@ -29,10 +32,23 @@ OPERATIONS: Final = frozenset(
 _Task = Callable[[], Awaitable[None]]
 
 
+def unfinalized(topology: Topology) -> str | None:
+    """Return what to do if the upgrade to the previous release was begun and not finalized; otherwise None."""
+    begun = [node.node_id for node in topology.nodes if releases.common([node.version]) == RELEASE_MIN]
+    if not begun or releases.at_least(topology.release, RELEASE_MIN):
+        return None
+    return (
+        f"the upgrade from {topology.release} to {RELEASE_MIN} has reached {', '.join(begun)}, but is not finalized; "
+        f"start all nodes on {RELEASE_MIN}, run `themis-admin upgrade finalize`, and then upgrade to {__version__}"
+    )
+
+
 def reason(topology: Topology) -> str | None:
     """Return why the node must wait; None if it need not."""
     if releases.at_least(topology.release, RELEASE_MIN):
         return None
+    if (why := unfinalized(topology)) is not None:  # the node learned it only after its start
+        return why
     missing = [node.node_id for node in topology.nodes if not releases.at_least(node.version, RELEASE_MIN)]
     remedy = f"start {', '.join(missing)} on it, or remove those that will not return" if missing else "retry shortly"
     return f"the upgrade skips a release, so all nodes must first run {__version__}; {remedy}"
@@ -40,8 +56,10 @@ def reason(topology: Topology) -> str | None:
 
 def may_finalize(config: Config, topology: Topology | None, reports: Iterable[NodeReport] = ()) -> bool:
     """Return whether to finalize an upgrade without an operator. One that skips a release serves nothing until then."""
-    if topology is None or not releases.at_least(topology.release, RELEASE_MIN):
+    if topology is None:
         return True
+    if not releases.at_least(topology.release, RELEASE_MIN):
+        return unfinalized(topology) is None
     return config.cluster.auto_finalize and not any(report.holds_upgrade for report in reports)
 
 

@@ -24,8 +24,8 @@ def upgrading(*versions: str) -> Topology:
 
 
 def test_finalizing_needs_all_nodes_and_can_be_repeated() -> None:
-    with pytest.raises(ThemisServerError, match=r"n002 runs 0\.6\.0; upgrade or remove"):
-        finalize(upgrading(__version__, "0.6.0"))
+    with pytest.raises(ThemisServerError, match=r"n002 runs 0\.7\.0; upgrade or remove"):
+        finalize(upgrading(__version__, "0.7.0"))
 
     finalized = finalize(upgrading(__version__, __version__))
 
