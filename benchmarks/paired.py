@@ -117,12 +117,13 @@ def main(arguments: Sequence[str]) -> int:
         parser.error(f"no request matches {options.only!r}; see benchmarks/application/")
     release = previous.prepare()
     builds: dict[str, dict[str, Any]] = {"now": {}, release.version: {"program": str(release.program)}}
-    # Among so few documents, the result cache would answer the costly requests.
-    settings: dict[str, Any] = {"query__remembered_bytes_max": "0"} if requests else {}
+    if requests:  # among so few documents, the result cache would answer the costly ones
+        builds["now"]["query__result_cache_bytes_max"] = "0"
+        builds[release.version]["query__remembered_bytes_max"] = "0"
     for count in options.nodes:
         with tempfile.TemporaryDirectory(prefix="paired-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
             both = [
-                stack.enter_context(clusters.running(Path(folder, name), count, **build, **settings))
+                stack.enter_context(clusters.running(Path(folder, name), count, **build))
                 for name, build in builds.items()
             ]
             head = (f"CPU-ms, nodes: {count}", "now", release.version, "ratio", "range")

@@ -8083,7 +8083,7 @@ components:
           type: boolean
           description: |
             Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the collection then has the index
-            `_primary_key`, which is not listed. By default, a key that has been served stays so; otherwise the setting `catalog.primary_key_index` decides.
+            `_primary_key`, which is not listed. The default is true.
     ForeignKeyDefinition:
       type: object
       description: |

@@ -130,7 +130,7 @@ class Outcome:
 def node(bench: Bench) -> Iterator[Node]:
     """Run a node on the scenario's data. It has no result cache, which would answer every repeated input."""
     with (
-        servers.themis(bench.scratch / "node", query__remembered_bytes_max="0") as server,
+        servers.themis(bench.scratch / "node", query__result_cache_bytes_max="0") as server,
         themis.connect(f"http://{servers.HOST}:{server.port}/{NAMESPACE}", timeout=QUIET_S) as db,
     ):
         yield Node(server.pid, server.port, db)

@@ -119,7 +119,7 @@ def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dic
     """Form a cluster, load the layouts, and measure each workload on it."""
     folder, shards = bench.scratch / f"nodes-{count}", count * _SHARDS_PER_NODE
     with (
-        clusters.running(folder, count, shards=shards, query__remembered_bytes_max="0") as cluster,
+        clusters.running(folder, count, shards=shards, query__result_cache_bytes_max="0") as cluster,
         ExitStack() as stack,
     ):
         endpoints = [f"http://{node.client_host}:{node.client_port}" for node in cluster.nodes]

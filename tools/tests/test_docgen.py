@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.config import Config
-from themis_server.config.settings import SECTIONS, SETTINGS
+from themis_server.config.settings import INTERNAL, SECTIONS, SETTINGS
 from themis_server.observability.definitions import ALL_METRICS
 from tools import docgen, limits, tree
 
@@ -34,7 +34,7 @@ def test_the_pages_name_every_setting_and_every_metric(tmp_path: Path) -> None:
     configuration = (tmp_path / "docs/reference/configuration.md").read_text()
     metrics = (tmp_path / "docs/reference/metrics.md").read_text()
 
-    assert all(f"### {name}\n" in configuration for name in SETTINGS)
+    assert all(f"### {name}\n" in configuration for name in SETTINGS.keys() - INTERNAL)
     assert all(f"## [{section.name}]" in configuration for section in SECTIONS)
     assert all(f"`{spec.name}`" in metrics for spec in ALL_METRICS)
 

@@ -93,11 +93,11 @@ def test_a_cluster_grows_by_the_commands_of_the_guide_and_survives_the_loss_of_i
         until(lambda: cluster.leaders() == pinned, "each shard to be led by its node", 60)
 
 
-def test_shards_are_added_for_new_nodes_and_removed_ones_are_deleted_on_every_node(tmp_path: Path) -> None:
-    settings = {"cluster.auto_rebalance": "true"}
-    with Cluster.formed(tmp_path, nodes=3, shards=2, settings=settings) as cluster:
-        until(lambda: status(cluster).get("state") == "done", "an automatic rebalance", 90)
-        assert (status(cluster)["kind"], len(key_counts(cluster))) == ("automatic", 3)
+def test_removed_shards_are_deleted_on_every_node(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path, nodes=3, shards=2) as cluster:
+        run(cluster, "add-shard --count=1")
+        run(cluster, "rebalance --mode=fast --wait")
+        run(cluster, "status --wait")
 
         def hosts(shard: str) -> list[str]:
             nodes = [cluster.ask(node, "GET", f"/api/admin/nodes/{node.id}").json() for node in cluster.nodes]

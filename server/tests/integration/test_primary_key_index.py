@@ -81,18 +81,17 @@ def test_questions_about_keys_read_only_their_rows(db: ThemisClient, placement: 
     assert db.verify_index("readings", "_primary_key").sound
 
 
-@pytest.mark.slow
-def test_released_defaults_index_a_key_only_on_request(fleet: Fleet) -> None:
-    with ThemisClient([fleet.start().endpoint]) as db:
-        create_orders(db)
-        assert (implicit(db), reads(db)) == (None, len(_ROWS))
-        assert change(db, {"name": "orders", "schema": _KEYED}).state == "done"
-        assert implicit(db) is None
+@pytest.mark.medium
+def test_a_schema_can_decline_the_index(db: ThemisClient) -> None:
+    create_orders(db, primary_key_index=False)
+    assert (implicit(db), reads(db)) == (None, len(_ROWS))
+    assert change(db, {"name": "orders", "schema": _KEYED | {"primary_key_index": False}}).state == "done"
+    assert implicit(db) is None
 
-        assert db.set_schema("orders", **_KEYED, primary_key_index=True).primary_key_index is True
-        await_order(db)
-        assert db.set_schema("orders", **_KEYED).primary_key_index is None  # as an older program sets it
-        assert reads(db) <= 12
+    assert db.set_schema("orders", **_KEYED, primary_key_index=True).primary_key_index is True
+    await_order(db)
+    assert db.set_schema("orders", **_KEYED).primary_key_index is None
+    assert reads(db) <= 12
 
 
 @pytest.mark.medium

@@ -2115,8 +2115,7 @@ export interface CollectionSchemaChange {
   /**
    * Whether the primary key also serves ranges, order and prefixes. Unless
    * another index begins with it, the collection then has the index
-   * `_primary_key`, which is not listed. By default, a key that has been served
-   * stays so; otherwise the setting `catalog.primary_key_index` decides.
+   * `_primary_key`, which is not listed. The default is true.
    */
   readonly primary_key_index?: boolean;
 }

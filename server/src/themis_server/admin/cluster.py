@@ -184,7 +184,7 @@ class ClusterOperations:
             *cluster_findings(topology, metadata.unwritable_reason, nodes, unresponsive, shards, unsettled, lagging),
         ]
         domains, voters = FailureDomains.of(topology), self._active_voters(topology)
-        findings += spread_findings(topology, domains, voters)
+        findings += spread_findings(domains, voters)
         standby = tuple(standby_sites(topology, statuses))
         findings += standby_findings(topology, standby)
         down = {node_id for node_id, state in nodes.items() if state.health == "down"}.union(unresponsive)

@@ -52,10 +52,8 @@ def cluster_findings(
         yield f"{groups} with a voter that is far behind: stop no other node until it has caught up"
 
 
-def spread_findings(topology: Topology, domains: FailureDomains, voters: Mapping[str, frozenset[str]]) -> list[str]:
+def spread_findings(domains: FailureDomains, voters: Mapping[str, frozenset[str]]) -> list[str]:
     """Report the groups that survive less than the nodes allow. Having too few racks is a choice, not a problem."""
-    if len({node.version for node in topology.nodes}) > 1:
-        return []  # an older coordinator may not move them, and scripts wait for a clean status between restarts
     best = {size: domains.best_survival(size) for size in set(map(len, voters.values()))}
     exposed = [name for name, held in voters.items() if domains.survival(held) < best[len(held)]]
     if not exposed:

@@ -32,8 +32,6 @@ class Selection(NamedTuple):
     """Later drops are ignored."""
     with_access: bool = False
     """Whether restored grants on all namespaces may also cover data that is not from the backup."""
-    with_sequences: bool = True
-    """Whether a collection brings its namespace's sequences. Nodes before release 0.6 would replace the live ones."""
 
     @property
     def is_everything(self) -> bool:
@@ -88,7 +86,7 @@ def select(definitions: Definitions, selection: Selection, backup: BackupId, not
     source = replace(_source(definitions, selection, backup, notes), drops=[])
     if selection.collection is not None:
         alone = _collection(source, selection, notes)
-        if not selection.with_sequences or selection.collection.endswith(f"/{SEQUENCES}"):
+        if selection.collection.endswith(f"/{SEQUENCES}"):
             return alone
         return replace(alone, collections=[*alone.collections, *_sequences_for(alone, definitions)])
     if selection.namespace is not None:

@@ -157,15 +157,6 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         int,
         Meta(ge=1, le=1024, description="Maximum shards moved concurrently for replacement, draining or balancing."),
     ] = 4
-    auto_rebalance: Annotated[
-        bool,
-        Meta(
-            description=(
-                "When joining nodes outnumber the shards, add a shard for each and rebalance gradually. "
-                "Set it on all nodes."
-            )
-        ),
-    ] = False
     auto_split: Annotated[
         bool,
         Meta(

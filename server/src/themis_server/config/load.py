@@ -30,6 +30,10 @@ _SECTION_NAMES: Final = tuple(section.name for section in SECTIONS)
 _REMEDIES: Final = {
     "defaults": "delete it",
     "initial_defaults": "delete it",
+    "catalog.primary_key_index": "delete it; a schema can decline the index with primary_key_index = false",
+    "cluster.auto_rebalance": "delete it; cluster.auto_split adds shards for new nodes",
+    "query.remembered_bytes_max": "delete it, and set query.result_cache_bytes_max once the upgrade is finalized",
+    "query.words_bytes_max": "delete it, and set query.fulltext_bytes_max once the upgrade is finalized",
 }
 """For the settings of release 0.7, where the nearest name would mislead."""
 _VARIABLE_REMEDIES: Final = {f"THEMIS_{name}".replace(".", "_").upper(): text for name, text in _REMEDIES.items()}

@@ -66,7 +66,7 @@ SHARES: Final = {
     "storage.block_cache_bytes": BudgetShare(32),
     # These two are dictionaries, and resizing one stalls the event loop.
     "storage.entity_cache_bytes": BudgetShare(32, bytes_max=_GIB),
-    "query.remembered_bytes_max": BudgetShare(64, bytes_max=_GIB),
+    "query.result_cache_bytes_max": BudgetShare(64, bytes_max=_GIB),
     "storage.index_filter_bytes": BudgetShare(64),
     # Every restart and every new worker replays the write buffers.
     "storage.write_buffer_bytes": BudgetShare(32, bytes_max=64 * _MIB),

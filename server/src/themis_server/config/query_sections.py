@@ -101,7 +101,7 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ),
         ),
     ] = 16 * _GIB
-    remembered_bytes_max: Annotated[
+    result_cache_bytes_max: Annotated[
         int,
         Meta(
             ge=0,
@@ -134,7 +134,7 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ),
         ),
     ] = 8 * _GIB
-    words_bytes_max: Annotated[
+    fulltext_bytes_max: Annotated[
         int,
         Meta(
             ge=0,

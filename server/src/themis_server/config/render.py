@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from themis_server.config.memory import SHARES
 from themis_server.config.sections import Config
-from themis_server.config.settings import SECTIONS, Section, Setting, Value
+from themis_server.config.settings import INTERNAL, SECTIONS, Section, Setting, Value
 
 __all__ = ["render_reference", "render_section", "render_toml"]
 
@@ -47,7 +47,9 @@ def render_section(section: Section, values: Struct, origins: Mapping[str, str])
     """Return one section, its settings commented; `values` is the section's Struct."""
     lines = [f"# {section.description}", f"[{section.name}]"]
     for setting in section.settings:
-        lines += ["", *_setting_lines(setting, getattr(values, setting.key), origins.get(setting.name))]
+        value = getattr(values, setting.key)
+        if setting.name not in INTERNAL or value != setting.default:
+            lines += ["", *_setting_lines(setting, value, origins.get(setting.name))]
     return "\n".join(lines) + "\n"
 
 
@@ -108,7 +110,8 @@ def render_reference() -> str:
     for section in SECTIONS:
         lines += ["", f"## [{section.name}]", "", section.description]
         for setting in section.settings:
-            lines += ["", f"### {setting.name}", "", _description(setting), "", *_facts(setting)]
+            if setting.name not in INTERNAL:
+                lines += ["", f"### {setting.name}", "", _description(setting), "", *_facts(setting)]
     return "\n".join(lines) + "\n"
 
 

@@ -396,7 +396,7 @@ class Shards(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """Raft replication and its log."""
 
-    tick_ms: Annotated[int, Meta(ge=5, le=10_000, description="Tick length, the unit of the next two settings.")] = 50
+    tick_ms: Annotated[int, Meta(ge=5, le=10_000, description="Tick length. Heartbeats are two ticks apart.")] = 50
     heartbeat_ticks: Annotated[
         int, Meta(ge=1, le=100, description="Ticks between a leader's heartbeats; less than election_ticks.")
     ] = 2
@@ -553,10 +553,6 @@ class Catalog(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Literal["hashed", "colocated"],
         Meta(description="The placement of a new namespace that names none, also one created by a first write."),
     ] = "hashed"
-    primary_key_index: Annotated[
-        bool,
-        Meta(description="The default of `primary_key_index` for the schemas that are set in a finalized cluster."),
-    ] = True
 
 
 class Log(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):

@@ -9,7 +9,7 @@ from msgspec import Struct, inspect
 from themis_server._generated.patterns import rule_of
 from themis_server.config.sections import Config
 
-__all__ = ["SECTIONS", "SETTINGS", "Kind", "Section", "Setting", "Unit", "Value"]
+__all__ = ["INTERNAL", "SECTIONS", "SETTINGS", "Kind", "Section", "Setting", "Unit", "Value"]
 
 Kind: TypeAlias = Literal["boolean", "integer", "number", "string", "list of strings"]
 Unit: TypeAlias = Literal["", "bytes", "seconds", "milliseconds"]
@@ -136,3 +136,20 @@ def _describe_setting(section: str, item: inspect.Field) -> Setting:
 
 SECTIONS: Final = _describe_sections(Config)
 SETTINGS: Final = {setting.name: setting for section in SECTIONS for setting in section.settings}
+INTERNAL: Final = frozenset(
+    {
+        "cluster.hedge_reads",
+        "limits.large_cascades",
+        "peer.call_timeout_s",
+        "peer.connect_timeout_s",
+        "peer.frame_bytes_max",
+        "query.workers_idle_max",
+        "raft.entry_bytes_max",
+        "raft.heartbeat_ticks",
+        "raft.log_compact_entries",
+        "raft.log_retain_shards",
+        "raft.snapshot_chunk_bytes",
+        "raft.snapshots_max",
+    }
+)
+"""Overrides for tests. The reference leaves them out, and so does `config print` while they have their defaults."""

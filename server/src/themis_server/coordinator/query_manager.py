@@ -165,7 +165,7 @@ class QueryManager:
         try:
             await self._workers.start()
         except OSError as error:  # queries will report this too
-            _log.warning("query.nursery.failed", why=str(error))
+            _log.warning("query.fork_server.failed", why=str(error))
 
     # Client operations
 

@@ -9,7 +9,7 @@ from math import inf
 
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
-from themis_server.gateway import session
+from themis_server.gateway import features, session
 from themis_server.gateway.access import AccessControl
 from themis_server.gateway.batch import Batches
 from themis_server.gateway.batch_writes import BatchWriter
@@ -20,7 +20,6 @@ from themis_server.gateway.collection_usage import usage_of
 from themis_server.gateway.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.entities import Entities
-from themis_server.gateway.features import Feature
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.generated_keys import GeneratedKeys
@@ -198,6 +197,6 @@ class Gateway:
             context, bindings, consistency, is_strong(consistency), seen, served, RoutingTrace(served), shard_map, slot
         )
 
-    def require(self, feature: Feature) -> None:
+    def require(self, feature: features.Feature) -> None:
         """Raise not_ready unless every node's release has a feature."""
-        self.router.require(feature)
+        features.require(feature, self.routing.topology.current)

@@ -18,19 +18,10 @@ _UPGRADE_S: Final = 60
 
 
 class Feature(Enum):
-    """A gated feature: its description and this release, as in `SCRIPTS = "scripts", "0.6"`.
+    """A gated feature: its description and this release, as in `SCRIPTS = "scripts", "0.8"`.
 
     Features of earlier releases need no gate: see `node.upgrade_gate`.
     """
-
-    SEARCH = "the operation search", "0.7"
-    DOWNSAMPLING_RULES = "downsampling rules", "0.7"
-    SCHEMA_CHANGES = "staged schema changes", "0.7"
-    GENERATORS = "generators other than now and uuid", "0.7"
-    PRIMARY_KEY_INDEX = "the option primary_key_index", "0.7"
-    SQL_TYPES = "x-themis-type", "0.7"
-    INDEX_LOADS = "bulk loads of unique and global indexes", "0.7"
-    AUTO_SPLIT = "automatic splitting", "0.7"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

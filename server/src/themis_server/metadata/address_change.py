@@ -22,9 +22,7 @@ from themis_server.metadata.topology import Node, TopologyView
 from themis_server.peer import Handler, Identity
 
 METHOD: Final = "cluster.moved"
-"""The payload is the new HOST:PORT of the caller's peer port, and the response `NODE_ID HOST:PORT` of the callee
-(empty before release 0.7).
-"""
+"""The payload is the new HOST:PORT of the caller's peer port, and the response `NODE_ID HOST:PORT` of the callee."""
 _EVERY_S: Final = 1.0
 
 
@@ -78,9 +76,9 @@ class AddressAnnouncer:
 
     async def _announce_to(self, node: Node, address: str) -> None:
         with suppress(ThemisServerError, ValueError):  # the next announcement asks again
-            if response := await self._call(node, METHOD, address.encode()):
-                node_id, _, peer = response.decode().partition(" ")
-                self._redial(node_id, peer)
+            response = await self._call(node, METHOD, address.encode())
+            node_id, _, peer = response.decode().partition(" ")
+            self._redial(node_id, peer)
 
     async def _handle_announcement(self, caller: Identity, payload: bytes) -> bytes:
         try:

@@ -105,11 +105,9 @@ def new_supporting_index(record: IndexesRecord, fields: tuple[str, ...], name: s
 
 
 def plan_schema(
-    catalog: Catalog, collection: Collection, record: SchemaRecord, *, indexes_primary_key: bool = False
+    catalog: Catalog, collection: Collection, record: SchemaRecord
 ) -> tuple[SchemaRecord, TransactionExtras]:
     """Complete a collection's next schema with the referenced fields and the indexes of its keys.
-
-    `indexes_primary_key` is the default for a schema that does not say.
 
     Raises:
         ThemisServerError: invalid_body, collection_not_found, collection_model_mismatch, index_limit;
@@ -125,8 +123,7 @@ def plan_schema(
         stored = () if parent.schema is None else parent.schema.primary_key
         key = referring_to(key, record.primary_key if parent.id == collection.id else stored, position)
         keys.append(replace(key, index=change.index(collection, key.fields, key.name)))
-    current = indexes.record_of(catalog, collection.id)
-    change.serve_key(collection, key_index.fields_for(record, current, by_default=indexes_primary_key))
+    change.serve_key(collection, key_index.fields_for(record))
     return replace(record, foreign_keys=tuple(keys)), change.extras()
 
 

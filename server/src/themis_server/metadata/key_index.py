@@ -28,11 +28,9 @@ def is_indexable(attribute: str) -> bool:
     return field.names == (attribute,)
 
 
-def fields_for(schema: SchemaRecord, current: IndexesRecord, *, by_default: bool) -> tuple[str, ...]:
-    """Return `key_fields` under a new schema. One that does not say never takes the index away."""
-    choice = schema.primary_key_index
-    is_wanted = choice if isinstance(choice, bool) else by_default or bool(current.key_fields)
-    return tuple(takewhile(is_indexable, schema.primary_key)) if is_wanted else ()
+def fields_for(schema: SchemaRecord) -> tuple[str, ...]:
+    """Return `key_fields` under a new schema."""
+    return () if schema.primary_key_index is False else tuple(takewhile(is_indexable, schema.primary_key))
 
 
 def serving(indexes: Iterable[IndexRecord], fields: tuple[str, ...]) -> list[IndexRecord]:

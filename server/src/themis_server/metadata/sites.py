@@ -7,16 +7,13 @@ node: a read replica that turns into a data node again when its datacenter becom
 from __future__ import annotations
 
 from collections.abc import Collection, Container
-from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.ids import machine_of
-from themis_server.metadata import releases, transitions
+from themis_server.metadata import transitions
 from themis_server.metadata.topology import Node, Topology
-
-_SINCE: Final = "0.7"
 
 
 def set_primary(topology: Topology, datacenter: str, down: Container[str] = ()) -> Topology:
@@ -71,11 +68,6 @@ def is_known_unpromoted(site: Collection[Node], unpromoted: Container[str]) -> b
 def _refusal(topology: Topology, datacenter: str, down: Container[str]) -> str:
     if not topology.metadata:
         return "a standby site needs the embedded metadata store: the metadata in etcd would be lost with its site"
-    if not releases.at_least(topology.release, _SINCE):
-        return (
-            f"a standby site needs release {_SINCE}, and the cluster is at {topology.release}: upgrade all nodes, and "
-            "run `themis-admin upgrade finalize`"
-        )
     nodes = [node for node in with_primary(topology, datacenter).nodes if transitions.may_hold_voters(node)]
     if not nodes:
         known = ", ".join(sorted({node.datacenter for node in topology.nodes}))

@@ -57,9 +57,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     progress = ProgressReader(health, moves.progress, clock)
     monitor = RebalanceMonitor(records, progress, clock, components.instruments, is_elected)
     cluster = config.cluster
-    settings = Settings(
-        cluster.auto_rebalance, cluster.auto_split, cluster.split_bytes, cluster.split_cpu, cluster.split_after_s
-    )
+    settings = Settings(cluster.auto_split, cluster.split_bytes, cluster.split_cpu, cluster.split_after_s)
 
     def free_bytes() -> int:
         report = health.report(config.node.id)

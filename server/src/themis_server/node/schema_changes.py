@@ -25,10 +25,10 @@ def build_schema_handlers(
 ) -> tuple[SchemaHandlers, SchemaChangeHandlers]:
     """Build and connect them."""
     config, clock = components.config, components.clock
-    strict_json, indexes_keys = config.limits.strict_json, config.catalog.primary_key_index
-    schemas = SchemaHandlers(gateway, changes, clock, strict_json=strict_json, indexes_primary_keys=indexes_keys)
+    strict_json = config.limits.strict_json
+    schemas = SchemaHandlers(gateway, changes, clock, strict_json=strict_json)
     namespace_defaults = NamespaceOptions(config.catalog.auto_create_collections)
-    records = ChangeRecords(gateway, clock, namespace_defaults, indexes_primary_keys=indexes_keys)
+    records = ChangeRecords(gateway, clock, namespace_defaults)
     steps = ChangeSteps(gateway, changes, records, searches, clock)
     gateway.jobs.register(SchemaChangeResumer(components.catalog, steps, records))
     parser = RequestParser(indexes, schemas, clock, strict_json=strict_json)

@@ -484,7 +484,7 @@ def _build_query_data(
         data_path,
         {
             "vectors": KindSettings(query.vectors_bytes_max),
-            "words": KindSettings(query.words_bytes_max, analyzers.VERSION, combines_fields=True),
+            "words": KindSettings(query.fulltext_bytes_max, analyzers.VERSION, combines_fields=True),
         },
         DeclaredIndexes(components.catalog).current,
     )
@@ -523,7 +523,7 @@ def _query_limits(config: Config) -> QueryLimits:
         batch_bytes_max=query.answer_bytes_max,
         row_bytes_max=limits.batch_response_bytes_max,
         memory_total_bytes_max=query.memory_total_bytes_max,
-        result_cache_bytes_max=query.remembered_bytes_max,
+        result_cache_bytes_max=query.result_cache_bytes_max,
         slow_s=query.slow_s,
         inline_s=query.inline_max_s,
     )

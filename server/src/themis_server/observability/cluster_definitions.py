@@ -170,7 +170,7 @@ SNAPSHOT_BYTES: Final = MetricSpec(
 SNAPSHOTS_SENDING: Final = MetricSpec(
     "themis_snapshots_sending",
     Kind.GAUGE,
-    "Snapshots being sent or queued for sending (raft.snapshots_max).",
+    "Snapshots being sent or queued for sending.",
 )
 
 # The cluster, as this node sees it

@@ -24,7 +24,6 @@ _TIMES: Final = {
 }
 """For the time in UTC: what follows the date, how many characters are kept, and what is appended."""
 GENERATORS: Final = (*_TIMES, UUID, "sequence:NAME")
-GENERATORS_OF_0_6: Final = ("now", UUID)
 
 _DATE: Final = r"\d{4}-\d\d-\d\d"
 _TIMESTAMP: Final = rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3}}"

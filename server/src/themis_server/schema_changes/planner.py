@@ -67,8 +67,6 @@ class Planner:
         ids: Iterator[int],
         now_ms: int,
         loaded: Sequence[StagedCollection] = (),
-        *,
-        indexes_primary_keys: bool,
     ) -> None:
         self._catalog = catalog
         self._namespace = namespace
@@ -76,7 +74,6 @@ class Planner:
         self._change_id = change_id
         self._new_ids = ids
         self._now_ms = now_ms
-        self._indexes_primary_keys = indexes_primary_keys
         self._loaded = {one.name: one for one in loaded}
         self._drafts: dict[str, _Draft] = {}
         self._dropped: list[str] = []
@@ -229,10 +226,9 @@ class Planner:
         )
 
     def _key_fields(self, draft: _Draft, schema: SchemaRecord) -> tuple[str, ...]:
-        current = indexes.record_of(self._catalog, draft.staged.id)
         if draft.wanted.schema is None:
-            return current.key_fields
-        return key_index.fields_for(schema, current, by_default=self._indexes_primary_keys)
+            return indexes.record_of(self._catalog, draft.staged.id).key_fields
+        return key_index.fields_for(schema)
 
     def _backfill(self, schema: SchemaRecord, old: SchemaRecord | None) -> Backfill | None:
         """A schema that is set again unchanged may be violated, so then any required attribute may be missing."""

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.jobs.record import TEXT_CHARS_MAX, job_id
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras, begin_removal, stored_ids
@@ -51,14 +50,11 @@ class ChangeRecords:
         gateway: Gateway,
         clock: Clock,
         namespace_defaults: NamespaceOptions,
-        *,
-        indexes_primary_keys: bool = False,
     ) -> None:
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._clock = clock
         self._namespace_defaults = namespace_defaults
-        self._indexes_primary_keys = indexes_primary_keys
 
     def find(self, namespace: str, change_id: str) -> SchemaChange | None:
         """Return a change, as this node knows it."""
@@ -68,7 +64,6 @@ class ChangeRecords:
 
     async def start(self, namespace: str, request: Request, recorder: Recorder) -> None:
         """Begin a change, in a namespace that is created as for a new collection; raises as `Planner.plan`."""
-        self._gateway.router.require(Feature.SCHEMA_CHANGES)
         catalog, now_ms = self._catalog, self._clock.unix_ms()
         if namespace not in catalog.namespaces and catalog.auto_create_namespaces:
             self._plan(SchemaChange(namespace, "", SchemaChangeRecord("loading", now_ms), 0), request, count(1))
@@ -124,7 +119,6 @@ class ChangeRecords:
             ids,
             now_ms,
             change.record.collections,
-            indexes_primary_keys=self._indexes_primary_keys,
         )
         plan = planner.plan(request)
         require_publishable(catalog, name, plan, self._gateway.writes.commands.limits.atomic_bytes_max)

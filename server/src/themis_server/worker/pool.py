@@ -209,7 +209,7 @@ class WorkerPool:
         for worker in list(self.all.values()):
             self._on_exit(worker, None)
         if not self._closed:
-            _log.warning("query.nursery.lost", why="the fork server has exited; the next query starts a new one")
+            _log.warning("query.fork_server.lost", why="the fork server has exited; the next query starts a new one")
 
     async def close(self) -> None:
         """Stop all workers and the fork server, and wait for them to exit."""

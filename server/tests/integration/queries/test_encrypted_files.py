@@ -32,7 +32,7 @@ MARKERS = {
 NEAREST = "FOR p IN @@c SORT L2_DISTANCE(p.embedding, @to) LIMIT 1 RETURN p.n"
 WORDED = f'FOR p IN patients SEARCH ANALYZER(p.diagnosis == "{TEXT}7", "text_en") SORT p.n RETURN p.n'
 GROUPED = "FOR p IN patients COLLECT d = p.diagnosis, c = p.code WITH COUNT INTO n RETURN [d, c, n]"
-UNCACHED = {"query.remembered_bytes_max": 0}
+UNCACHED = {"query.result_cache_bytes_max": 0}
 
 
 @pytest.fixture

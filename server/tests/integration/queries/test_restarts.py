@@ -73,7 +73,7 @@ def _files(data: Path) -> dict[Path, int]:
 
 
 def test_the_first_searches_after_a_start_use_the_files_and_find_what_was_written(fleet: Fleet) -> None:
-    node = fleet.start(settings={"query.remembered_bytes_max": 0})
+    node = fleet.start(settings={"query.result_cache_bytes_max": 0})
     articles = _Articles(Asking(node))
     for start in range(0, COUNT, 2500):
         articles.write([f"a{number}" for number in range(start, start + 2500)])

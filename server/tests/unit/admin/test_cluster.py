@@ -128,8 +128,8 @@ async def test_a_fatal_rack_is_a_finding_only_if_the_coordinator_can_do_better(c
     cluster.broken["node-4"] = PeerUnreachable("connection refused")
     enter(cluster, "node-4", 4)
     assert await is_found()
-    enter(cluster, "node-4", 4, version="0.3.0")
-    assert not await is_found(), "a rolling upgrade"
+    enter(cluster, "node-4", 4, version="0.7.0")
+    assert await is_found(), "also during a rolling upgrade"
 
 
 async def test_a_replica_that_is_still_being_copied_protects_nothing(cluster: Clustered) -> None:

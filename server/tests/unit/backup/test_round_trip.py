@@ -377,12 +377,12 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
 
 async def test_a_cluster_restores_the_backup_that_it_took_during_an_upgrade(repository: Repository) -> None:
     async with InProcess() as node:
-        node.topology.update(replace(node.topology.current, release="0.6", epoch=node.topology.current.epoch + 1))
+        node.topology.update(replace(node.topology.current, release="0.7", epoch=node.topology.current.epoch + 1))
         await put(node, 1)
         manifest = await back_up(node, repository)
         await put(node, 2)
         await restore(node, repository, manifest, overwrite=True)
-        assert (manifest.release, await documents(node)) == ("0.6.0", {1: b"{}"})
+        assert (manifest.release, await documents(node)) == ("0.7.0", {1: b"{}"})
 
 
 async def test_a_namespace_keeps_its_default_consistency(repository: Repository) -> None:

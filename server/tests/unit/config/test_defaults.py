@@ -1,4 +1,4 @@
-"""A node without settings is fit for production, and a setting that selected that in release 0.7 is refused."""
+"""A node without settings is fit for production, and the retired settings of release 0.7 are refused."""
 
 from __future__ import annotations
 
@@ -33,6 +33,24 @@ def test_a_leftover_line_must_be_deleted(tmp_path: Path, text: str) -> None:
 def test_a_leftover_variable_must_be_deleted(variable: str) -> None:
     with pytest.raises(ConfigError, match=rf"{variable} \(environment\): there is no such setting; delete it"):
         load(None, {variable: "0.7"}, {})
+
+
+@pytest.mark.parametrize(
+    ("name", "successor"),
+    [
+        ("catalog.primary_key_index", "primary_key_index = false"),
+        ("cluster.auto_rebalance", "cluster.auto_split"),
+        ("query.remembered_bytes_max", "query.result_cache_bytes_max"),
+        ("query.words_bytes_max", "query.fulltext_bytes_max"),
+    ],
+)
+def test_every_source_names_the_successor_of_a_setting(tmp_path: Path, name: str, successor: str) -> None:
+    variable = f"THEMIS_{name}".replace(".", "_").upper()
+
+    with pytest.raises(ConfigError) as refused:
+        load(written(tmp_path, f"{name} = 1"), {variable: "1"}, {name: "1"})
+
+    assert ["delete it" in problem and successor in problem for problem in refused.value.problems] == [True] * 3
 
 
 @pytest.mark.parametrize("process", [None, 1])

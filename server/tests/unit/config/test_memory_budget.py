@@ -25,7 +25,7 @@ def test_the_budget_sizes_every_cache_that_has_no_setting_of_its_own() -> None:
         "storage.entity_cache_bytes": 0,
         "storage.index_filter_bytes": 32,
         "storage.write_buffer_bytes": 64,
-        "query.remembered_bytes_max": 256,
+        "query.result_cache_bytes_max": 256,
         "query.columns_bytes_max": 2048,
         "query.workers_idle_bytes_max": 4096,
         "query.memory_total_bytes_max": 8192,

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import re
 import tomllib
 from pathlib import Path
 
@@ -11,7 +12,7 @@ from msgspec.structs import replace
 
 from themis_server.config import Config, load, load_with_origins, render, render_reference, render_toml
 from themis_server.config.memory import SHARES
-from themis_server.config.settings import SECTIONS, SETTINGS, Section, Setting
+from themis_server.config.settings import INTERNAL, SECTIONS, SETTINGS, Section, Setting
 
 
 def values_of(setting: Setting) -> st.SearchStrategy[object]:
@@ -53,7 +54,7 @@ def test_the_printed_defaults_are_a_file_to_start_from(tmp_path: Path) -> None:
     loaded = load_with_origins(file, {}, {})
 
     assert loaded.config == Config()
-    assert set(loaded.origins) == set(SETTINGS) - set(SHARES) - {"shards.count", "oidc.client_secret"}
+    assert set(loaded.origins) == set(SETTINGS) - set(SHARES) - INTERNAL - {"shards.count", "oidc.client_secret"}
 
 
 def test_values_that_are_no_defaults_say_so_and_where_they_came_from(tmp_path: Path) -> None:
@@ -88,10 +89,17 @@ def test_settings_whose_names_sound_secret_are_marked() -> None:
 def test_the_reference_names_every_setting_with_its_variable() -> None:
     page = render_reference()
 
-    for setting in SETTINGS.values():
+    for setting in [SETTINGS[name] for name in SETTINGS.keys() - INTERNAL]:
         assert f"### {setting.name}\n" in page
         assert f"`{setting.variable}`" in page
         assert setting.description in page
+
+
+def test_an_internal_setting_shows_only_where_it_is_overridden() -> None:
+    shown = render_reference() + render_toml(Config())
+
+    assert [name for name in INTERNAL if re.search(rf"\b{SETTINGS[name].key}\b", shown)] == []
+    assert "\nsnapshots_max = 1\n" in render_toml(load(None, {}, {"raft.snapshots_max": "1"}))
 
 
 def test_every_setting_has_a_sentence_and_a_default_that_it_takes() -> None:

@@ -5,7 +5,6 @@ import dataclasses
 from functools import partial
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.gateway.references import foreign_key
 from server.tests.unit.inprocess import refused
@@ -155,7 +154,8 @@ def test_a_name_that_is_taken_meanwhile_fails_the_change():
 
 def _table(number):
     keys = (foreign_key("parent", f"t{number - 1}"),) if number else ()
-    schema = SchemaRecord({"required": ["id"]}, ("id",), {"positive": "NEW.n > 0"}, foreign_keys=keys)
+    checks = {"positive": "NEW.n > 0"}
+    schema = SchemaRecord({"required": ["id"]}, ("id",), checks, foreign_keys=keys, primary_key_index=False)
     return wanted(f"t{number}", index("code", "code", unique=True), index("n", "n"), schema=schema, is_loaded=True)
 
 
@@ -200,16 +200,4 @@ def test_a_validation_looks_up_each_parent_once(monkeypatch):
         assert len(pages) > 2
 
     monkeypatch.setattr(range_scan, "PAGE_ROWS", 3)
-    simulate(SchemaChanging(), run)
-
-
-def test_a_change_waits_for_the_upgrade_of_all_nodes():
-    async def run(world):
-        current = world.topology.current
-        older = [replace(node, version="0.6.0") for node in current.nodes]
-        world.topology.update(replace(current, epoch=current.epoch + 1, nodes=older, release="0.6"))
-        error = await refused(world.scenario.start(wanted("notes")), ErrorCode.NOT_READY)
-        assert error.detail.endswith("when all nodes have release 0.7: node-1 runs 0.6.0")
-        assert list(world.catalog.collections["app"]) == ["users"]
-
     simulate(SchemaChanging(), run)

@@ -6,9 +6,8 @@ from types import SimpleNamespace
 
 import pandas as pd
 import pytest
-from msgspec.structs import replace
 
-from server.tests.unit.api.test_catalog import call, run_operation
+from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.downsampling_rules import DAY_MS, HOUR_MS, append, declare, run_services, stored
 from server.tests.unit.inprocess import refused
@@ -16,7 +15,6 @@ from server.tests.unit.jobs.scenarios import Downsampling
 from server.tests.unit.jobs.world import simulate
 from server.tests.unit.moving import moving
 from server.tests.unit.series_node import SeriesNode
-from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandlers
 from themis_server.backup.repository import open_repository
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode
@@ -241,25 +239,6 @@ async def test_a_restore_brings_the_rule_back_but_not_to_a_copy(node, tmp_path):
         assert await stored(other, "hours") == {("a", 0, "n_sum"): 3}
         await restore(other, repository, manifest, Selection(collection="app/hours", new_name="copy"))
         assert target_of(other, "copy").record.downsampling is None
-
-
-async def test_no_rule_is_created_during_an_upgrade(node):
-    await append(node, "cpu", A, [1], n=[1])
-    node.topology.update(replace(node.topology.current, release="0.6", epoch=node.topology.current.epoch + 1))
-    request = call("createDownsamplingRule", "app")
-    body = b'{"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["sum"]}'
-    request = SimpleNamespace(
-        operation=request.operation,
-        path=request.path,
-        path_values=request.path_values,
-        query=dict,
-        idempotency_key=lambda: None,
-        body=lambda: asyncio.sleep(0, body),
-    )
-    handlers = DownsamplingRuleHandlers(node.gateway, node.changes, node.store, node.clock, strict_json=False)
-    error = await refused(handlers.create(request), ErrorCode.NOT_READY)
-    assert "downsampling rules can be used when all nodes have release 0.7" in error.detail
-    assert list(node.catalog.collections["app"]) == ["cpu"]
 
 
 def test_runs_follow_the_interval_until_the_rule_is_dropped():

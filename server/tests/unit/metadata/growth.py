@@ -23,7 +23,7 @@ from themis_server.metadata.topology import Node, Shard
 from themis_server.storage.placement import PlacementKey, slot_key
 
 GIB = 1 << 30
-SETTINGS = Settings(False, True, Cluster().split_bytes, Cluster().split_cpu, Cluster().split_after_s)
+SETTINGS = Settings(True, Cluster().split_bytes, Cluster().split_cpu, Cluster().split_after_s)
 KEYS_PER_CORE = 5000
 MOVED_PER_MINUTE = 8_000_000 * 60
 _NOISE = 0.03

@@ -9,7 +9,6 @@ from hypothesis import strategies as st
 from themis_server._generated.placement import HASH_MAX, TokenTable, build_token_table
 from themis_server.metadata.rebalance import planner
 from themis_server.metadata.rebalance.planner import Usage
-from themis_server.metadata.rebalance.tenants import Layout, Measurement, slot_ranges
 from themis_server.metadata.topology import shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
@@ -99,18 +98,3 @@ def test_a_split_moves_half_and_a_single_hash_cannot_be_split():
 def test_doubled_shards_are_only_halved_if_that_evens_them_out(heaviest, moves):
     owned, weights = ring(4, 4), {1: heaviest, 2: 104, 3: 95, 4: 94, 5: 0, 6: 0, 7: 0, 8: 0}
     assert len(planner.balance(owned, weights)) == moves
-
-
-@pytest.mark.parametrize(
-    ("added", "sources", "parts"), [(1, [2], [2]), (2, [2, 3], [2, 2]), (4, [1, 2, 2, 3], [2, 3, 3, 2])]
-)
-def test_growth_divides_the_largest_shards_and_not_one_that_a_single_tenant_fills(added, sources, parts):
-    owned, tenant = ring(3, added), slot_ranges([5])
-    owned = {group: ranges | tenant if group == 1 else ranges - tenant for group, ranges in owned.items()}
-    hashed = {group: Usage(size << 30, size << 20) for group, size in {1: 4, 2: 6, 3: 5}.items()}
-    transfers = Layout(owned, Measurement(hashed, {5: Usage(90 << 30, 90 << 20)})).split_heaviest()
-
-    applied(owned, dict.fromkeys(owned, 1), transfers)
-    assert [one.source for one in transfers] == sources
-    assert [owned[one.source].share / one.ranges.share for one in transfers] == pytest.approx(parts)
-    assert sorted([one.target for one in transfers]) == list(range(4, 4 + added))

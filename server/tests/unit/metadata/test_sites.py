@@ -93,7 +93,6 @@ def test_what_cannot_work_is_refused() -> None:
 
     topology = two_sites(1, 1).topology
     assert "etcd" in refusal(replace(topology, metadata=()))
-    assert "upgrade finalize" in refusal(replace(topology, release="0.6"))
     assert "the cluster has east, west" in refusal(topology, "north")
     assert "n101 is down" in refusal(topology, down=("n101",))
 

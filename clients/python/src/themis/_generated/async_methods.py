@@ -1131,8 +1131,8 @@ class AsyncOperationMethods(AsyncMethods):
                 primary key takes its value from the key, if that has one.
             foreign_keys: References to documents of the same namespace, which must exist.
             primary_key_index: Whether the primary key also serves ranges, order and prefixes. Unless another index
-                begins with it, the collection then has the index `_primary_key`, which is not listed. By default, a key
-                that has been served stays so; otherwise the setting `catalog.primary_key_index` decides.
+                begins with it, the collection then has the index `_primary_key`, which is not listed. The default is
+                true.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.

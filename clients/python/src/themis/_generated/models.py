@@ -1748,8 +1748,7 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
 
     primary_key_index: bool | None = None
     """Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the
-    collection then has the index `_primary_key`, which is not listed. By default, a key that has been served
-    stays so; otherwise the setting `catalog.primary_key_index` decides.
+    collection then has the index `_primary_key`, which is not listed. The default is true.
     """
 
 

@@ -13,14 +13,12 @@ from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway import features
-from themis_server.gateway.features import Feature
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.node_usage import SAMPLES, NodeUsage
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance import policy
 from themis_server.metadata.rebalance.job import Job
-from themis_server.metadata.rebalance.policy import Ages, Decision, Observation, Settings, Timers
+from themis_server.metadata.rebalance.policy import Decision, Observation, Settings, Timers
 from themis_server.metadata.topology import Topology
 from themis_server.observability.log import get_logger
 
@@ -69,15 +67,14 @@ class AutomaticRebalancer:
 
     async def run_once(self) -> None:
         """Start a rebalance if one is due."""
-        topology, last, ages = self._health.topology, self._records.latest, self._ages()
+        last, clock = self._records.latest, self._clock
+        # Every node keeps its timers current: it may have to decide for a bulk load, or become the controller.
+        self._timers.ages(self._health.topology, last, clock.monotonic_s(), clock.unix_ms())
         if self._controller() != self._me or (last is not None and last.is_active):
             self._timers.note_overload(None, self._clock.monotonic_s())
             return
         try:
-            if self._settings.auto_rebalance and policy.lacks_shard_per_node(topology, last, ages):
-                if self._are_shards_ready() and await self._records.read() == last:
-                    await self._operations.add_shard_per_node()
-            elif self._clock.monotonic_s() >= self._observed_s + self._settings.split_after_s / SAMPLES:
+            if self._clock.monotonic_s() >= self._observed_s + self._settings.split_after_s / SAMPLES:
                 await self._follow_usage()
         except ThemisServerError as error:
             _log.warning("rebalance.step.failed", why=str(error))
@@ -133,12 +130,7 @@ class AutomaticRebalancer:
 
     def _may_split(self) -> bool:
         """A move would slow down a conversion, whose namespace is read-only meanwhile."""
-        return (
-            self._settings.auto_split
-            and features.is_enabled(Feature.AUTO_SPLIT, self._health.topology)
-            and not self._catalog.converting
-            and self._are_shards_ready()
-        )
+        return self._settings.auto_split and not self._catalog.converting and self._are_shards_ready()
 
     def _are_shards_ready(self) -> bool:
         return all(map(self._health.is_ready, self._health.topology.shards_in_service))
@@ -146,7 +138,3 @@ class AutomaticRebalancer:
     async def _observe(self) -> Observation:
         nodes = self._health.topology.nodes
         return await self._usage.observe([one for one in nodes if self._health.health(one.node_id).health != "down"])
-
-    def _ages(self) -> Ages:
-        clock = self._clock
-        return self._timers.ages(self._health.topology, self._records.latest, clock.monotonic_s(), clock.unix_ms())

@@ -97,12 +97,6 @@ class RebalanceOperations:
         usage = sizes if by == "size" else await self._usage.loads(measured)
         return await self._start(lambda topology, _: (topology, _balancing(topology, by, usage, sizes)), options)
 
-    async def add_shard_per_node(self) -> Job:
-        """Add shards until there is one for each data node, and fill them by halving the largest."""
-        await self._measurable()
-        sizes = await self._usage.sizes()
-        return await self.start_decided(lambda known, _: policy.shard_per_node(known, sizes, self._running(known)))
-
     async def start_decided(self, decide: Callable[[Topology, Job | None], policy.Decision | None]) -> Job:
         """Start what the policy decides, given the latest topology and the last rebalance."""
 

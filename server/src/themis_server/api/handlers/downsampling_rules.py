@@ -16,7 +16,6 @@ from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.gateway import features
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.downsampling import window_size_of
@@ -38,7 +37,6 @@ class DownsamplingRuleHandlers:
         self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, clock: Clock, *, strict_json: bool
     ) -> None:
         self._freshness = gateway.catalog_sync
-        self._topology = gateway.routing.topology
         self._quotas = gateway.storage_quotas
         self._changes = changes
         self._store = store
@@ -79,7 +77,6 @@ class DownsamplingRuleHandlers:
         rule = replace(rule, interval_s=interval_s)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            features.require(features.Feature.DOWNSAMPLING_RULES, self._topology.current)
             await self._quotas.require_room(namespace, 1)  # its runs could write nothing
             target = await rules.prepare(self._freshness.catalog, namespace, body.into, rule)
             outcome = 200, _encode(self._model(target, Progress(rule.created_ms)))

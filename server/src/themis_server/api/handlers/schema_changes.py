@@ -17,7 +17,6 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.metadata.catalog import TransactionExtras
 from themis_server.metadata.schema_changes import SchemaChange
 from themis_server.schema_changes.records import ChangeRecords, Recorder
@@ -74,7 +73,6 @@ class SchemaChangeHandlers:
     async def _submit(self, call: Call, store: Callable[[Request, Recorder], Awaitable[None]]) -> Response:
         call.query()
         raw = await call.body()
-        self._gateway.router.require(Feature.SCHEMA_CHANGES)
         request = await self._parser.parse(call.path_values()[0], raw, call.principal)
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:

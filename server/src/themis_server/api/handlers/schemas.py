@@ -21,16 +21,14 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import indexes, key_index, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema
 from themis_server.metadata.schemas import Schema, SchemaRecord
-from themis_server.schema.generated import GENERATORS, GENERATORS_OF_0_6, is_generator
+from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
-from themis_server.schema.sql_types import declared_types
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
@@ -56,14 +54,12 @@ class SchemaHandlers:
         clock: Clock,
         *,
         strict_json: bool,
-        indexes_primary_keys: bool = False,
     ) -> None:
         self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._changes = changes
         self._clock = clock
         self._strict_json = strict_json
-        self._indexes_primary_keys = indexes_primary_keys
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
@@ -94,10 +90,7 @@ class SchemaHandlers:
             collection = handle.collection
             schemas.require_supported(collection.record.model)
             await self._check_new_types(handle, Schema(record, 0))
-            # A node of release 0.6 would list an implicit index, and store it as a declared one.
-            is_finalized = is_enabled(Feature.PRIMARY_KEY_INDEX, self._gateway.routing.topology.current)
-            by_default = self._indexes_primary_keys and is_finalized
-            planned, extras = plan_schema(self._catalog, collection, record, indexes_primary_key=by_default)
+            planned, extras = plan_schema(self._catalog, collection, record)
             status = SchemaStatus(True, False, 0, ())
             outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
             old = None if collection.schema is None else collection.schema.record
@@ -165,8 +158,6 @@ class SchemaHandlers:
         if not isinstance(null_removes, bool):
             detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
-        if declared_types(record.schema):
-            self._gateway.require(Feature.SQL_TYPES)
         return record
 
     async def _record(self, queue: str, raw: bytes) -> SchemaRecord:
@@ -204,7 +195,6 @@ class SchemaHandlers:
             if record.primary_key_index and not key_index.is_indexable(name):
                 detail = f"an index would take {name!r} for a path; rename it, or leave out primary_key_index"
                 raise _invalid(detail, f"/primary_key/{at}")
-        self._gateway.require(Feature.PRIMARY_KEY_INDEX)
 
     def _generators(self, raw: msgspec.Raw | msgspec.UnsetType) -> dict[str, str]:
         generators = _string_map(raw, "generated")
@@ -212,8 +202,6 @@ class SchemaHandlers:
             if not is_generator(kind):
                 detail = f"the value must be one of {', '.join(GENERATORS)}, where NAME is like that of a collection"
                 raise _invalid(f"{detail}; not {kind!r:.100}", f"/generated/{name}")
-            if kind not in GENERATORS_OF_0_6:  # an older node would generate a uuid
-                self._gateway.require(Feature.GENERATORS)
         return generators
 
 

@@ -216,9 +216,6 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     try:
         backup = find_selection(repository, history, chosen, selection)
         plan, chunks, notes = plan_restore(repository, backup, selection)
-        if selection.collection is not None and len(chunks) > 1 and not _merges_sequences(client):
-            plan, chunks, notes = plan_restore(repository, backup, selection._replace(with_sequences=False))
-            notes.append("the namespace's sequences are not restored with it, which needs release 0.6 on all nodes")
     except DamagedBackupError as error:
         raise AdminError(f"{error}; {_CHOOSE_ANOTHER}") from None
     is_empty = selection.is_everything and not plan.definitions.collections and not plan.definitions.queries
@@ -342,12 +339,6 @@ def _choose(client: Client, repository: Repository, options: argparse.Namespace)
     histories = find_histories(repository, finished)
     chosen = choose_backup(histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
     return chosen, next(history.backups for history in histories if chosen in history.backups)
-
-
-def _merges_sequences(client: Client) -> bool:
-    from themis_server.metadata.releases import at_least  # slow to import, and only needed here
-
-    return all([at_least(node["version"], "0.6") for node in client.get("/api/admin/nodes")["items"]])
 
 
 def _lineage_ends(client: Client) -> list[BackupId]:

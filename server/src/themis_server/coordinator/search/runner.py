@@ -18,7 +18,6 @@ from themis_server.coordinator.search.defaults import with_defaults
 from themis_server.coordinator.search.request import Search
 from themis_server.coordinator.search.statement import SAMPLE_SIZE, compile_field_check, compile_search
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolve import Action
 from themis_server.query.errors import Number
 from themis_server.security.rights import Principal
@@ -63,7 +62,6 @@ class SearchRunner:
     ) -> FirstResponse:
         """Run a search; `request_of` adds the caller's consistency and the node's limits to its statement."""
         handle = await self._gateway.resolve(search.selection.collection, Action.READ, principal=principal)
-        self._gateway.require(Feature.SEARCH)
         search = with_defaults(search, handle.collection)
         statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)

@@ -10,8 +10,6 @@ from typing import Final
 
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.gateway import features
-from themis_server.gateway.features import Feature
 from themis_server.metadata.topology import TopologyView
 from themis_server.storage.placement import PlacementKey, PlacementText, placement_hashes, slot_key
 
@@ -36,14 +34,6 @@ class Router:
         texts = [key if isinstance(key, str) else uuid_from_bytes(key) for key in self._recent]
         hashed = [key for key in texts if not key.startswith(_SLOT_PREFIX)]
         return {key: times / len(hashed) for key, times in Counter(hashed).most_common(count)}
-
-    def has(self, feature: Feature) -> bool:
-        """Whether every node's release has a feature."""
-        return features.is_enabled(feature, self._topology.current)
-
-    def require(self, feature: Feature) -> None:
-        """Raise not_ready unless every node's release has a feature."""
-        features.require(feature, self._topology.current)
 
     @property
     def table_epoch(self) -> int:

@@ -12,7 +12,6 @@ import msgspec
 
 from themis_server.gateway import run_loader
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.maintenance.routed_indexes.cursor import Load, Pass
 from themis_server.maintenance.routed_indexes.load_tasks import (
     EVERYTHING,
@@ -49,8 +48,6 @@ class EntryLoader:
 
     async def suits(self, target: Target) -> bool:
         """Whether the entries should be loaded."""
-        if not self._gateway.router.has(Feature.INDEX_LOADS):
-            return False
         counts, _ = await self._gateway.scanner.count(handle_of(target.collection))
         return sum(counts.values()) >= max(DOCUMENTS_MIN, SHARD_DOCUMENTS_MIN * len(counts))
 

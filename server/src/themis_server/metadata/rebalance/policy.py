@@ -7,7 +7,7 @@ the hash space: no plan follows a hot or large key. Uneven load is left to the p
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -44,7 +44,6 @@ _WEIGHT_TOLERANCE: Final = 0.08
 class Settings(NamedTuple):
     """The settings of these names in `[cluster]`."""
 
-    auto_rebalance: bool
     auto_split: bool
     split_bytes: int
     split_cpu: float
@@ -97,20 +96,6 @@ class Decision(NamedTuple):
 def data_nodes(topology: Topology) -> int:
     """Return how many nodes can hold voters."""
     return sum(map(transitions.may_hold_voters, topology.nodes))
-
-
-def lacks_shard_per_node(topology: Topology, last: Job | None, ages: Ages) -> bool:
-    """Whether `auto_rebalance` is due."""
-    return _have_nodes_joined(topology, last, ages) and data_nodes(topology) > len(topology.shards_in_service)
-
-
-def shard_per_node(topology: Topology, sizes: Measurement, running: Container[str]) -> Decision:
-    """Return the rebalance of `auto_rebalance`: it halves the largest shards until there is one for each node."""
-    nodes = data_nodes(topology)
-    topology = shard_changes.add_many(topology, max(nodes - len(topology.shards_in_service), 0), running)
-    owned = shared_ranges(topology)
-    job = plan_job("automatic", Layout(owned, sizes).split_heaviest(), owned, sizes)
-    return Decision(topology, replace(job, reason=f"each of {nodes} nodes should lead a shard"))
 
 
 def find_overload(settings: Settings, topology: Topology, seen: Observation) -> Overload | None:

@@ -99,22 +99,10 @@ class Layout:
         weights = planner.weigh(self._hashed, self._measured.hashed)
         return _merged([*planner.balance(self._hashed, weights, self._hashed_goals(weights, loads)), *moved])
 
-    def split(self, source: int, *targets: int) -> list[Transfer]:
+    def split(self, source: int, target: int) -> list[Transfer]:
         """Return the moves that share a shard's tenants and hashes evenly; none if it cannot be divided."""
-        moved = self._deal(source, dict.fromkeys((source, *targets), 0.0))
-        return _merged([*planner.divide(source, targets, self._hashed[source]), *moved])
-
-    def split_heaviest(self) -> list[Transfer]:
-        """Return one move for each empty shard: half of a heavy one, or less if empty shards are the majority."""
-        hashed, loads = planner.weigh(self._hashed, self._measured.hashed), self._loads()
-        empty = [group for group in hashed if not self._hashed[group] and not self._slots[group]]
-        weights = {group: hashed[group] + self._divisible(group, loads[group]) for group in hashed.keys() - empty}
-        return [one for source, some in planner.assign(weights, empty).items() for one in self.split(source, *some)]
-
-    def _divisible(self, group: int, load: float) -> float:
-        """Return twice the weight of the tenants that a split can take away: the heaviest one stays."""
-        heaviest = max(map(self._weights.__getitem__, self._slots[group]), default=0.0)
-        return min(load, 2 * (load - heaviest))
+        moved = self._deal(source, {source: 0.0, target: 0.0})
+        return _merged([*planner.divide(source, [target], self._hashed[source]), *moved])
 
     def evacuate(self, source: int) -> list[Transfer]:
         """Return the moves that give all of a shard to the lightest others, of which there must be one."""

@@ -115,9 +115,8 @@ public final class SetSchemaOptions {
 
   /**
    * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
-   * with it, the collection then has the index {@code _primary_key}, which is not listed. By
-   * default, a key that has been served stays so; otherwise the setting {@code
-   * catalog.primary_key_index} decides.
+   * with it, the collection then has the index {@code _primary_key}, which is not listed. The
+   * default is true.
    *
    * @return the value, or null if unset
    */
@@ -186,9 +185,8 @@ public final class SetSchemaOptions {
 
     /**
      * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
-     * with it, the collection then has the index {@code _primary_key}, which is not listed. By
-     * default, a key that has been served stays so; otherwise the setting {@code
-     * catalog.primary_key_index} decides.
+     * with it, the collection then has the index {@code _primary_key}, which is not listed. The
+     * default is true.
      *
      * @param primaryKeyIndex the value
      * @return this builder

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param primaryKeyIndex whether the primary key also serves ranges, order and prefixes. Unless
  *     another index begins with it, the collection then has the index {@code _primary_key}, which
- *     is not listed. By default, a key that has been served stays so; otherwise the setting {@code
- *     catalog.primary_key_index} decides; null if absent
+ *     is not listed. The default is true; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionSchemaChange(
@@ -56,8 +55,7 @@ public record CollectionSchemaChange(
    *     absent
    * @param primaryKeyIndex whether the primary key also serves ranges, order and prefixes. Unless
    *     another index begins with it, the collection then has the index {@code _primary_key}, which
-   *     is not listed. By default, a key that has been served stays so; otherwise the setting
-   *     {@code catalog.primary_key_index} decides; null if absent
+   *     is not listed. The default is true; null if absent
    */
   public CollectionSchemaChange {
     Objects.requireNonNull(schema, "schema");
