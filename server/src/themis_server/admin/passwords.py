@@ -14,9 +14,10 @@ from contextlib import asynccontextmanager
 from ipaddress import IPv6Address, IPv6Network
 from typing import Final
 
+from cachetools import LRUCache
+
 from themis_server.clock import Clock
 from themis_server.errors import too_many_requests
-from themis_server.lru import LruCache
 from themis_server.security.passwords import PasswordHash, hash_password, verify_password
 
 USER_FAILURES_MAX: Final = 5
@@ -37,7 +38,7 @@ class FailureLimit:
         self._failures_max = failures_max
         self._cost_s = _WINDOW_S / failures_max
         self._now_s = clock.monotonic_s
-        self._full_at_s = LruCache[tuple[str, ...], float](_TRACKED_MAX)
+        self._full_at_s = LRUCache[tuple[str, ...], float](_TRACKED_MAX)
 
     def _debt_s(self, key: tuple[str, ...]) -> float:
         full_at_s = self._full_at_s.get(key)
@@ -52,7 +53,7 @@ class FailureLimit:
 
     def count(self, *key: str) -> None:
         """Count a failure."""
-        self._full_at_s.put(key, self._now_s() + self._debt_s(key) + self._cost_s)
+        self._full_at_s[key] = self._now_s() + self._debt_s(key) + self._cost_s
 
 
 class PasswordHasher:

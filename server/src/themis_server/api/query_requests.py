@@ -106,7 +106,7 @@ class QueryRequestParser:
         if template is None or not parts.query:
             request = self.parse_uncached(raw, token)
             consistency = request.consistency._replace(session={})
-            self._templates.put(key, _replace(request, text="", params=b"", consistency=consistency))
+            self._templates[key] = _replace(request, text="", params=b"", consistency=consistency)
             return request
         params = _params(parts.params, raw)
         consistency = template.consistency if token is None else _with_session(template, token)

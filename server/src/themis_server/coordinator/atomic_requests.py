@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from typing import Final
 
+from cachetools import LRUCache
 from msgspec.structs import replace
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
-from themis_server.lru import LruCache
 from themis_server.query.errors import QueryError
 from themis_server.query.parser.tokens import tokenize
 from themis_server.query.planning import SCRIPT_CHARACTERS_MAX
 from themis_server.shard.read_guard import Consistency, Level, is_strong
 
 _WRITES: Final = frozenset({"INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"})
-_known: Final = LruCache[str, bool](512)
+_known: Final = LRUCache[str, bool](512)
 
 
 def serializable(request: QueryRequest, gateway: Gateway, *, may_restart: bool = True) -> QueryRequest:
@@ -49,7 +49,7 @@ def _writes(text: str) -> bool:
     if (writes := _known.get(text)) is None:
         writes = _has_write_operation(text)
         if len(text) <= SCRIPT_CHARACTERS_MAX:
-            _known.put(text, writes)
+            _known[text] = writes
     return writes
 
 

@@ -11,6 +11,7 @@ from operator import attrgetter
 from typing import Any, Final
 
 import msgspec
+from cachetools import LRUCache
 
 from themis_server.coordinator.inline_store import InlineStore
 from themis_server.coordinator.request import QueryRequest
@@ -18,7 +19,6 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.read_session import ReadSession, query_collection
 from themis_server.gateway.resolve import Resolution
 from themis_server.gateway.schemas import is_unsettled
-from themis_server.lru import LruCache
 from themis_server.metadata import catalog
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.execution.size_checks import NeedsWorker
@@ -64,7 +64,7 @@ class PreparedStatements:
     def __init__(self, gateway: Gateway) -> None:
         self._gateway = gateway
         self._resolver = gateway.resolver
-        self._prepared = LruCache[tuple[Any, ...], _PreparedStatement | PlanVariants](2 * PLAN_CACHE_SIZE)
+        self._prepared = LRUCache[tuple[Any, ...], _PreparedStatement | PlanVariants](2 * PLAN_CACHE_SIZE)
         """If the values of a statement's parameters matter, its key leads to the variants, which extend the key."""
 
     def bind(
@@ -114,9 +114,9 @@ class PreparedStatements:
         collections = [current.by_id[number] for number in ids.values()]
         unsettled = [one for one in collections if one.schema is not None and is_unsettled(one.schema)]
         if variants is not ONE_VARIANT:
-            self._prepared.put(key, variants)
+            self._prepared[key] = variants
             key = key, variants.key(key, statement.params)
-        self._prepared.put(key, _PreparedStatement(plan, resolution, unsettled))
+        self._prepared[key] = _PreparedStatement(plan, resolution, unsettled)
         return plan
 
     def _has_settled(self, prepared: _PreparedStatement, request: QueryRequest) -> bool:

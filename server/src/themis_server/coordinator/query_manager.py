@@ -12,6 +12,7 @@ from functools import partial
 from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
+from cachetools import LRUCache
 
 from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.clock import Clock
@@ -49,7 +50,6 @@ from themis_server.gateway.bindings import is_collection_replaced
 from themis_server.gateway.collection_usage import tracking
 from themis_server.gateway.read_session import ReadSession
 from themis_server.ids import RequestIds
-from themis_server.lru import LruCache
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
@@ -150,7 +150,7 @@ class QueryManager:
         self._memory_monitor: asyncio.Task[None] | None = None
         self._warm_up_task: asyncio.Task[None] | None = None
         self._index_build: asyncio.Task[None] | None = None
-        self._failed_builds = LruCache[str, None](_FAILED_BUILDS_MAX)
+        self._failed_builds = LRUCache[str, None](_FAILED_BUILDS_MAX)
         """Recent query texts whose index build failed; they are not retried."""
         self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
         self.runner: FragmentRunner | None = None
@@ -554,7 +554,7 @@ class QueryManager:
         except ThemisServerError as error:
             if query.has_timed_out and query.data.is_building:
                 return
-            self._failed_builds.put(request.text, None)
+            self._failed_builds[request.text] = None
             if not self.is_closing:
                 _log.warning("query.preparing.failed", code=error.code, why=user_text(error.detail))
         finally:

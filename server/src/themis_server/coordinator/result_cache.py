@@ -15,12 +15,12 @@ import hashlib
 from typing import Final, NamedTuple
 
 import msgspec
+from cachetools import FIFOCache, LRUCache
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.collection_usage import usage_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
-from themis_server.lru import LruCache
 from themis_server.metadata.catalog import Collection
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.shard.read_guard import is_strong
@@ -80,8 +80,8 @@ class ResultCache:
         self._access = gateway.access
         self._listing = gateway.scanner
         self._bytes_max = bytes_max
-        self._candidates = LruCache[Key, tuple[Collection, ...]](_CANDIDATES_MAX)
-        self._entries = LruCache[Key, _Entry](bytes_max, weigh=_Entry.size)
+        self._candidates = FIFOCache[Key, tuple[Collection, ...]](_CANDIDATES_MAX)
+        self._entries = LRUCache[Key, _Entry](bytes_max, getsizeof=_Entry.size)
 
     async def look_up(self, request: QueryRequest, provenance: Provenance) -> CacheLookup:
         """Look a query up, and add the shard versions that were read to `provenance`."""
@@ -90,7 +90,7 @@ class ResultCache:
         access_revision = self._access.records.revision
         key = _cache_key(request, self._access.readable(request.principal))
         entry = self._entries.get(key)
-        collections = self._candidates.peek(key) if entry is None else entry.collections
+        collections = self._candidates.get(key) if entry is None else entry.collections
         if collections is None:
             return _MISS
         ids = tuple([one.id for one in collections])
@@ -117,14 +117,14 @@ class ResultCache:
             return
         if (collections := self._collections(rows.reads)) is None:
             return
-        self._candidates.put(key, collections)
+        self._candidates[key] = collections
         if lookup.versions is None or lookup.collections != collections:
             return
         if lookup.access_revision != self._access.records.revision:
             return  # the rows may have been read with other rights than those in the key
         entry = _Entry(collections, lookup.versions, _as_cached(rows))
         if entry.size() <= self._bytes_max // 8:
-            self._entries.put(key, entry)
+            self._entries[key] = entry
 
     def _collections(self, ids: tuple[int, ...]) -> tuple[Collection, ...] | None:
         """Return the current definitions of some collections; None if one has been dropped."""
@@ -132,8 +132,8 @@ class ResultCache:
         return found if len(found) == len(ids) else None
 
     def _forget(self, key: Key) -> None:
-        self._candidates.pop(key)
-        self._entries.pop(key)
+        self._candidates.pop(key, None)
+        self._entries.pop(key, None)
 
     def _is_cacheable(self, request: QueryRequest) -> bool:
         return bool(self._bytes_max) and request.use_cache and not (request.fragment_shards or request.validates_reads)

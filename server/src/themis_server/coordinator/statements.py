@@ -11,10 +11,11 @@ from collections.abc import Hashable
 from dataclasses import dataclass, field
 from typing import Final
 
+from cachetools import LRUCache
+
 from themis_server.coordinator.prepared import text_max
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.shared_setup import SharedSetup
-from themis_server.lru import LruCache
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan
@@ -99,17 +100,17 @@ class StatementCache:
     """Keys are hashes of a text without its literals: a collision only costs time. Event loop only."""
 
     def __init__(self) -> None:
-        self.templates = LruCache[Hashable, QueryRequest](_TEMPLATES_MAX)
+        self.templates = LRUCache[Hashable, QueryRequest](_TEMPLATES_MAX)
         """Requests without text, bind parameters and session, by their unparsed options."""
-        self._inlinable = LruCache[int, bool](_HISTORIES_MAX)
-        self._histories = LruCache[tuple[int, str], InlineHistory](_HISTORIES_MAX)
+        self._inlinable = LRUCache[int, bool](_HISTORIES_MAX)
+        self._histories = LRUCache[tuple[int, str], InlineHistory](_HISTORIES_MAX)
         """By namespace, so that a large tenant sends no other to a worker."""
-        self._costly = LruCache[int, InlineHistory](_HISTORIES_MAX)
+        self._costly = LRUCache[int, InlineHistory](_HISTORIES_MAX)
         """By values, so that repeating costly ones sends no others to a worker."""
 
     def allow_inline(self, request: QueryRequest) -> None:
         """Let a statement be attempted inline."""
-        self._inlinable.put(statement_key(request), True)
+        self._inlinable[statement_key(request)] = True
 
     def history(self, request: QueryRequest) -> InlineHistory | None:
         """Return the history that applies to a request; None if it must not be attempted inline."""
@@ -120,7 +121,7 @@ class StatementCache:
                 return None
             if min(len(request.text), sum(map(len, split_literals(request.text)[0]))) > text_max(request):
                 return None
-            self._histories.put((statement, request.namespace), history := InlineHistory())
+            self._histories[statement, request.namespace] = history = InlineHistory()
         return (history.has_costly_values and self._costly.get(_values_key(request))) or history
 
     def record_failure(self, request: QueryRequest, history: InlineHistory) -> None:
@@ -131,7 +132,7 @@ class StatementCache:
 
     def record_worker(self, request: QueryRequest, documents: int) -> None:
         """Record how many documents a worker has read; after cheap values, the statement is attempted again."""
-        history = self._histories.peek((statement_key(request), request.namespace))
+        history = self._histories.get((statement_key(request), request.namespace))
         if history is not None and _values_key(request) in self._costly:
             history.costly_documents = documents
         elif history is not None and documents * _CHEAPER < history.costly_documents:
@@ -141,7 +142,7 @@ class StatementCache:
         """Return the history of values that exceed the budget, or whose result is worth caching."""
         history.has_costly_values = True
         if (own := self._costly.get(key := _values_key(request))) is None:
-            self._costly.put(key, own := InlineHistory(needs_barrier=history.needs_barrier))
+            self._costly[key] = own = InlineHistory(needs_barrier=history.needs_barrier)
         return own
 
 

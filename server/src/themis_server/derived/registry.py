@@ -15,16 +15,17 @@ from __future__ import annotations
 import asyncio
 import secrets
 import shutil
+from collections import OrderedDict
 from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
 
+from cachetools import FIFOCache, LRUCache
 from msgspec.structs import replace
 
 from themis_server.derived import manifest
 from themis_server.indexes.derived_files import DerivedFiles
-from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import collection_stats
 from themis_server.storage import keys
@@ -112,8 +113,8 @@ class _Entry:
 
     shards: ShardInstalls
     watch: WriteWatch
-    requested: LruCache[str, None] = field(default_factory=lambda: LruCache(_NAMES_MAX))
-    """The attributes that queries have requested, most recent last."""
+    requested: LRUCache[str, None] = field(default_factory=lambda: LRUCache(_NAMES_MAX))
+    """The attributes that queries have requested."""
     path: Path | None = None
     """The file. It has `attributes`, and every write before `mark` except `recovered_keys`."""
     attributes: frozenset[str] = frozenset()
@@ -150,9 +151,10 @@ class DerivedFileRegistry:
         self.derived_files = derived_files
         self.folder = folder
         self._bytes_max = bytes_max
-        self._entries = LruCache[FileKey, _Entry](_COLLECTIONS_MAX, on_evict=lambda _, entry: self._release(entry))
+        self._entries = OrderedDict[FileKey, _Entry]()
+        """Least recently used first. Only `find` counts as a use."""
         self._free_bytes_min = _DISK_MARGIN * reserve_bytes
-        self._exceeded = LruCache[tuple[FileKey, str], _ExceededLimit](_COLLECTIONS_MAX * _NAMES_MAX)
+        self._exceeded = FIFOCache[tuple[FileKey, str], _ExceededLimit](_COLLECTIONS_MAX * _NAMES_MAX)
         self._detached: set[str] = set()
         """The builds whose queries have ended."""
         self._is_closing = False
@@ -197,7 +199,7 @@ class DerivedFileRegistry:
 
     async def wait_for_build(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
         """Wait for a build that is under way, if it adds the missing attributes."""
-        entry = self._entries.peek(self._key(collection, shards))
+        entry = self._entries.get(self._key(collection, shards))
         if entry is None or entry.building is None or entry.attributes.issuperset(names):
             return
         if entry.building.attributes.issuperset(names):
@@ -205,7 +207,7 @@ class DerivedFileRegistry:
 
     async def wait_for_recovery(self, collection: int, shards: ShardInstalls) -> None:
         """Wait until a file of an earlier run is verified or discarded, which is faster than a rebuild."""
-        entry = self._entries.peek(self._key(collection, shards))
+        entry = self._entries.get(self._key(collection, shards))
         if entry is not None and entry.recovery is not None:
             await entry.recovery.wait()
 
@@ -232,7 +234,7 @@ class DerivedFileRegistry:
             return None
         was_requested = all([name in entry.requested for name in names])
         self._request(entry, names)
-        self._entries.get(key)  # marks it as recently used
+        self._entries.move_to_end(key)
         may_build = entry.building is None and mark >= entry.mark
         if entry.path is not None and entry.attributes.issuperset(names):
             changed = list({*logged, *entry.recovered_keys})
@@ -269,7 +271,7 @@ class DerivedFileRegistry:
 
     def _may_fit(self, key: FileKey, names: Iterable[str], values_max: int) -> bool:
         """Whether no attribute has exceeded about such a limit. That counts until half of the rows are gone."""
-        known = filter(None, [self._exceeded.peek((key, name)) for name in names])
+        known = filter(None, [self._exceeded.get((key, name)) for name in names])
         return all(values_max >= 2 * limit.values_max or 2 * self._count(key) < limit.rows for limit in known)
 
     def _count(self, key: FileKey) -> int:
@@ -287,9 +289,9 @@ class DerivedFileRegistry:
         entry.end_build()
         if not size:
             for name in names:
-                self._exceeded.put((key, name), _ExceededLimit(values_max, self._count(key)))
+                self._exceeded[key, name] = _ExceededLimit(values_max, self._count(key))
                 if not self._may_fit(key, [name], _VALUES_MAX):
-                    entry.requested.pop(name)
+                    entry.requested.pop(name, None)
             if not entry.requested:
                 self._remove(key)
             return
@@ -384,7 +386,9 @@ class DerivedFileRegistry:
     def _add(self, key: FileKey, shards: ShardInstalls) -> _Entry:
         entry = _Entry(shards, WriteWatch([keys.entity_prefix(shard, key[0]) for shard, _ in shards]))
         self._state.watch(entry.watch)
-        self._entries.put(key, entry)
+        self._entries[key] = entry
+        if len(self._entries) > _COLLECTIONS_MAX:
+            self._remove(next(iter(self._entries)))
         return entry
 
     def _enforce_size_limit(self) -> None:
@@ -398,7 +402,7 @@ class DerivedFileRegistry:
         return (0, ()), None
 
     def _get_valid(self, key: FileKey, shards: ShardInstalls) -> _Entry | None:
-        entry = self._entries.peek(key)
+        entry = self._entries.get(key)
         if entry is not None and (entry.watch.is_lost or entry.shards != shards):
             self._remove(key)
             return None
@@ -406,14 +410,12 @@ class DerivedFileRegistry:
 
     def _request(self, entry: _Entry, names: Iterable[str]) -> None:
         for name in names:
-            entry.requested.put(name, None)
+            entry.requested[name] = None
 
     def _remove(self, key: FileKey) -> None:
-        entry = self._entries.pop(key)
-        if entry is not None:
-            self._release(entry)
-
-    def _release(self, entry: _Entry) -> None:
+        entry = self._entries.pop(key, None)
+        if entry is None:
+            return
         self._state.unwatch(entry.watch)
         if entry.recovery is not None:
             entry.recovery.set()

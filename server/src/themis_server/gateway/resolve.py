@@ -247,10 +247,10 @@ class Resolver:
     def _refusal(self, context: RequestContext, action: Action, collection: Collection) -> ThemisServerError | None:
         """Return why a conversion, a schema change or the age of a snapshot forbids an action, if it does."""
         if (snapshot := context.consistency.snapshot) is not None and snapshot.catalog_revision is not None:
-            dropped_at = self._catalog.dropped_at.peek((collection.namespace, collection.name)) or 0
+            dropped_at = self._catalog.dropped_at.get((collection.namespace, collection.name)) or 0
             if dropped_at > snapshot.catalog_revision:
                 return snapshot_lost(f"{collection.name} has been truncated, restored, or dropped and created again")
-            if (self._catalog.schema_changes.published_at.peek(collection.id) or 0) > snapshot.catalog_revision:
+            if (self._catalog.schema_changes.published_at.get(collection.id) or 0) > snapshot.catalog_revision:
                 return snapshot_lost(f"{collection.name} was still being loaded when the snapshot was taken")
         if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)

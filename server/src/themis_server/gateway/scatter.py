@@ -15,6 +15,8 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
+from cachetools import LRUCache
+
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.provenance import ServedBy
@@ -22,7 +24,6 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.shards import Shards
-from themis_server.lru import LruCache
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.query.scatter.probes import UNUSABLE, IndexProbe, Matches, ShardProbe, ValueProbe, merge_matches
 from themis_server.shard.leadership import is_confirmed
@@ -79,7 +80,7 @@ class Scatter:
         self._shards = shards
         self._routing = shards.routing
         self._now_s = clock.monotonic_s
-        self._routes = LruCache[tuple[tuple[str, ...], bool], _Route](_ROUTES_MAX)
+        self._routes = LRUCache[tuple[tuple[str, ...], bool], _Route](_ROUTES_MAX)
         self._widths: tuple[ShardMap | None, dict[str, int]] = None, {}
 
     async def probe(self, read: ScatterRead, probes: Sequence[ShardProbe], bytes_max: int) -> list[Matches]:
@@ -126,7 +127,7 @@ class Scatter:
         route = self._routes.get(key)
         if route is None or route.epoch != self._routing.topology.epoch or route.until_s < began_s:
             route = _Route(self._targets(read, level), self._routing.topology.epoch, began_s + _ROUTE_S)
-            self._routes.put(key, route)
+            self._routes[key] = route
         targets, before = route.targets, trace.completed
         if only is not None:
             targets = [some for target in targets if (some := target.within(only)).places]
@@ -142,14 +143,14 @@ class Scatter:
         parts, left = [], list[Placement]()
         for (node_id, places, shard_ids, _, _), response in zip(targets, responses, strict=True):
             if response is None or node_id is None:
-                self._routes.pop(key)
+                self._routes.pop(key, None)
                 left += places
                 continue
             parts.append(response.matches)
             for shard_id, (role, lag_ms, version) in zip(shard_ids, response.grants, strict=True):
                 read.observe(ServedBy(node_id, shard_id, role, lag_ms and lag_ms + aged_ms, version))
                 if role != ROLES[0] and level == Level.STRONG:
-                    self._routes.pop(key)
+                    self._routes.pop(key, None)
         return parts, left
 
     def _confirmed(self, responses: Sequence[ScatterResponse | None]) -> list[ScatterResponse | None]:

@@ -12,6 +12,7 @@ from itertools import chain
 from typing import Final, NamedTuple
 
 import msgspec
+from cachetools import LRUCache
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
@@ -21,7 +22,6 @@ from themis_server.gateway.sampling import ANY_REPLICA
 from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import IndexRanges
 from themis_server.indexes.secondary.lookup import has_complete, shard_keys
-from themis_server.lru import LruCache
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.statistics import RangeEstimate, Sample
@@ -72,7 +72,7 @@ class StatisticsService:
     def __init__(self, shards: Shards, clock: Clock) -> None:
         self._shards = shards
         self._now_s = clock.monotonic_s
-        self._samples = LruCache[int, _CachedSample](_CACHE_BYTES, weigh=_weight)
+        self._samples = LRUCache[int, _CachedSample](_CACHE_BYTES, getsizeof=_weight)
 
     def for_query(self, shard_map: ShardMap) -> QueryStatistics:
         """Return the statistics of a query that reads under a shard map."""
@@ -84,7 +84,7 @@ class QueryStatistics(msgspec.Struct, eq=False):
 
     _shards: Shards
     _shard_map: ShardMap
-    _samples: LruCache[int, _CachedSample]
+    _samples: LRUCache[int, _CachedSample]
     _now_s: Callable[[], float]
     _parts: dict[int, _LocalPart] = {}
     _remote: dict[int, _CachedSample] = {}
@@ -194,7 +194,7 @@ class QueryStatistics(msgspec.Struct, eq=False):
 
     def _remember(self, collection: Collection, pairs: Sequence[Pair], documents: float, version: int) -> _CachedSample:
         sample = Sample([pair for pair in pairs if len(pair[1]) <= _DOCUMENT_BYTES_MAX])
-        self._samples.put(collection.id, cached := _CachedSample(sample, documents, version, self._now_s()))
+        self._samples[collection.id] = cached = _CachedSample(sample, documents, version, self._now_s())
         return cached
 
 

@@ -24,10 +24,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 import msgspec
+from cachetools import FIFOCache
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
-from themis_server.lru import LruCache
 from themis_server.metadata import access, exclusions
 from themis_server.metadata.catalog_barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog_keys import (
@@ -109,7 +109,7 @@ class Catalog:
         self.snapshot_namespaces: set[str] = set()
         """Those whose queries read a snapshot by default. Every query asks."""
         self.collections: dict[str, dict[str, Collection]] = {}
-        self.dropped_at = LruCache[tuple[str, str], int](10_000)
+        self.dropped_at = FIFOCache[tuple[str, str], int](10_000)
         """The revisions of recent drops, truncates and renames, by namespace and name."""
         self.by_prefix: dict[str, Collection] = {}
         """Collections by normalized URN prefix (the URN without its UUID); used by every request."""
@@ -286,7 +286,7 @@ class Catalog:
             self._stale_keys.add(namespace)
         record = None if data is None else _collection_decoder.decode(data)
         if record is None or (old is not None and old.id != record.id and record.converted is None):
-            self.dropped_at.put((namespace, name), revision)
+            self.dropped_at[namespace, name] = revision
         if record is not None:
             self._add_collection(namespace, name, record, revision)
         elif not siblings:
@@ -320,7 +320,7 @@ class Catalog:
         if data is not None:
             schema = self.schemas[collection_id] = decode(data, revision)
             if old is not None and collection is not None:
-                schema.succeed(old, lambda name: self.dropped_at.peek((collection.namespace, name)) == revision)
+                schema.succeed(old, lambda name: self.dropped_at.get((collection.namespace, name)) == revision)
         if collection is not None:
             self._cache_collection(collection._replace(schema=self.schemas.get(collection_id)))
 

@@ -12,9 +12,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 import msgspec
+from cachetools import FIFOCache
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.lru import LruCache
 from themis_server.metadata.catalog_keys import COLLECTIONS
 from themis_server.metadata.catalog_records import CollectionOptions, IndexRecord
 from themis_server.metadata.collection import Collection
@@ -185,10 +185,10 @@ class SchemaChanges:
         """The ids of the staging collections that take no more writes."""
         self.schemas: dict[int, StagedSchema] = {}
         """By id, those of live collections, from the validation until the change ends."""
-        self.published_at = LruCache[int, int](_REMEMBERED_MAX)
+        self.published_at = FIFOCache[int, int](_REMEMBERED_MAX)
         """By id, the revision that has published a loaded collection. An older snapshot has a part of it."""
         self._holders: dict[str, str] = {}
-        self._proofs = LruCache[tuple[int, str], int](_REMEMBERED_MAX)
+        self._proofs = FIFOCache[tuple[int, str], int](_REMEMBERED_MAX)
 
     def apply(self, key: str, data: bytes | None, revision: int) -> str:
         """Follow a change of a record; return its namespace."""
@@ -198,10 +198,10 @@ class SchemaChanges:
         if (change := self.records.in_namespace(namespace).get(name)) is not None and change.record.is_active:
             self.active[key] = change
             for proven in change.record.proven:
-                self._proofs.put(proven, revision)
+                self._proofs[proven] = revision
             for one in change.record.collections if change.record.state == "finishing" else ():
-                if one.is_loaded and self.published_at.peek(one.id) is None:
-                    self.published_at.put(one.id, revision)
+                if one.is_loaded and self.published_at.get(one.id) is None:
+                    self.published_at[one.id] = revision
         self._holders = {held: own for own, one in self.active.items() for held in _held_keys(one)}
         unpublished = self._collections("building", "validating", "discarding")
         self.sealed = {one.id for one in unpublished if one.staging_name}
@@ -247,7 +247,7 @@ class SchemaChanges:
 
     def proves(self, collection_id: int, graph: str, revision: int) -> bool:
         """Whether a change has found all documents to satisfy a revision of their schema, or of a graph."""
-        return revision <= (self._proofs.peek((collection_id, graph)) or 0)
+        return revision <= (self._proofs.get((collection_id, graph)) or 0)
 
     def awaits_backfill(self, collection_id: int) -> bool:
         """Whether the documents of a collection may still lack the defaults of its published schema."""
@@ -265,7 +265,7 @@ class SchemaChanges:
 
     def forget_proofs(self) -> None:
         """Have the shards validate for themselves, because documents may have been lost."""
-        self._proofs = LruCache(_REMEMBERED_MAX)
+        self._proofs = FIFOCache(_REMEMBERED_MAX)
 
 
 def _held_keys(change: SchemaChange) -> Iterable[str]:

@@ -13,7 +13,8 @@ from collections.abc import Iterator, Mapping
 from operator import attrgetter, itemgetter
 from typing import Any, Final
 
-from themis_server.lru import LruCache
+from cachetools import LRUCache
+
 from themis_server.query import tree
 from themis_server.query.errors import QueryError
 from themis_server.query.parser import parse_script
@@ -95,7 +96,7 @@ class _Pattern:
         return self._text or self._format % tuple([literals[at] for at in self._embedded]), extended
 
 
-_patterns: Final = LruCache[Shape, _Pattern](_CACHE_BYTES, weigh=attrgetter("size"))
+_patterns: Final = LRUCache[Shape, _Pattern](_CACHE_BYTES, getsizeof=attrgetter("size"))
 
 
 def parameterize(text: str, params: Mapping[str, Any]) -> tuple[str, Mapping[str, Any]]:
@@ -106,7 +107,9 @@ def parameterize(text: str, params: Mapping[str, Any]) -> tuple[str, Mapping[str
     pattern = _patterns.get(shape)
     try:
         if pattern is None or not pattern.matches(literals):
-            _patterns.put(shape, pattern := _Pattern(text, pattern))
+            pattern = _Pattern(text, pattern)
+            if pattern.size <= _CACHE_BYTES:
+                _patterns[shape] = pattern
         return pattern.apply(literals, params) or (text, params)
     except (QueryError, ValueError):
         return text, params  # planning it reports the error

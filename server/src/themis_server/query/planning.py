@@ -16,8 +16,8 @@ from operator import attrgetter
 from typing import Any, Final, NamedTuple
 
 import msgspec
+from cachetools import LRUCache
 
-from themis_server.lru import LruCache
 from themis_server.query.codegen.compiler import Program, compile_plan
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
@@ -152,9 +152,9 @@ class Plan(NamedTuple):
 
 
 _class_of: Final = attrgetter("__class__")
-_variants: Final[LruCache[tuple[Any, ...], PlanVariants]] = LruCache(PLAN_CACHE_SIZE)
-_plan_cache: Final[LruCache[tuple[Any, ...], Plan]] = LruCache(PLAN_CACHE_SIZE)
-_templates: Final[LruCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LruCache(PLAN_CACHE_SIZE, weigh=len)
+_variants: Final[LRUCache[tuple[Any, ...], PlanVariants]] = LRUCache(PLAN_CACHE_SIZE)
+_plan_cache: Final[LRUCache[tuple[Any, ...], Plan]] = LRUCache(PLAN_CACHE_SIZE)
+_templates: Final[LRUCache[tuple[Any, ...], tuple[PlanTemplate[Plan], ...]]] = LRUCache(PLAN_CACHE_SIZE, getsizeof=len)
 
 
 def plan_query(statement: Statement, run: Run) -> Plan:
@@ -223,19 +223,19 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
     variant = variants.key(key, params)
     plan = _plan_cache.get((variant, store.namespace))
     if (plan is None or not _is_valid(plan, run)) and (plan := _from_template(variant, run)) is not None:
-        _plan_cache.put((variant, store.namespace), plan)
+        _plan_cache[variant, store.namespace] = plan
     if plan is not None:
         for number, detail in plan.warnings:
             run.warn(number, detail)
         return plan
     plan, parameters = _build_plan(statement, run, choices, default)
     if len(statement.text) <= (SCRIPT_CHARACTERS_MAX if statement.is_script else CACHED_CHARACTERS_MAX):
-        _variants.put(key, variants := variants.including(parameters))
+        _variants[key] = variants = variants.including(parameters)
         variant = variants.key(key, params)
         if statement.is_inline:  # a worker's plan should suit the sizes of its own collections
             template = PlanTemplate(plan, plan.collections)
-            _templates.put(variant, (template, *(_templates.get(variant) or ()))[:_TEMPLATES_MAX])
-        _plan_cache.put((variant, store.namespace), plan)
+            _templates[variant] = (template, *(_templates.get(variant) or ()))[:_TEMPLATES_MAX]
+        _plan_cache[variant, store.namespace] = plan
     return plan
 
 

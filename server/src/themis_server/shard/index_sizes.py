@@ -14,12 +14,12 @@ from functools import lru_cache, partial
 from typing import Final, Literal, NamedTuple
 
 import msgspec
+from cachetools import FIFOCache
 
 from themis_server.clock import Clock
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import Holder
-from themis_server.lru import LruCache
 from themis_server.observability.log import get_logger
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
@@ -81,7 +81,7 @@ class IndexSizes:
     def __init__(self, take_view: Callable[[], ReadView], clock: Clock) -> None:
         self._take_view = take_view
         self._now_s = clock.monotonic_s
-        self._measured = LruCache[tuple[int, IndexPart], _MeasuredIndexSize](_CACHED_MAX)
+        self._measured = FIFOCache[tuple[int, IndexPart], _MeasuredIndexSize](_CACHED_MAX)
         self._running: dict[tuple[int, IndexPart], asyncio.Task[None]] = {}
         self._slots = asyncio.Semaphore(2)
 
@@ -106,7 +106,7 @@ class IndexSizes:
 
     def size(self, replica: Replica, part: IndexPart) -> int | None:
         """Return the bytes of a part; None before its first measurement has ended."""
-        entities, last = replica.stats(part.collection).entities, self._measured.peek((replica.group, part))
+        entities, last = replica.stats(part.collection).entities, self._measured.get((replica.group, part))
         if last is None:
             return None if entities else 0
         return last.size_bytes * entities // max(last.stats.entities, 1)
@@ -129,7 +129,7 @@ class IndexSizes:
                 now_s = self._now_s()
                 scheduled_rows = sum([one.rows_read for one in self._measured.values() if one.repeat_at_s > now_s])
                 found = found._replace(repeat_at_s=now_s + (scheduled_rows + found.rows_read) / _ROWS_PER_S)
-            self._measured.put((group, part), found)
+            self._measured[group, part] = found
         except EngineError as error:  # the next refresh tries again
             _log.warning("index.measure.failed", group=group, why=str(error))
         finally:

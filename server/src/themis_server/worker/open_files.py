@@ -6,9 +6,10 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Final
 
+from cachetools import LRUCache
+
 from themis_server.indexes.columnar.column_file import ColumnFile
 from themis_server.indexes.derived_files import DerivedFiles
-from themis_server.lru import LruCache
 
 _OPEN_MAX: Final = 8
 
@@ -18,7 +19,7 @@ class OpenColumnFiles:
 
     def __init__(self, files: DerivedFiles) -> None:
         self.files = files
-        self._open = LruCache[str, ColumnFile](_OPEN_MAX)
+        self._open = LRUCache[str, ColumnFile](_OPEN_MAX)
         files.register(self)
 
     def open(self, path: str) -> ColumnFile:
@@ -26,10 +27,10 @@ class OpenColumnFiles:
         file = self._open.get(path)
         if file is None:
             file = ColumnFile(self.files.map(Path(path)))
-            self._open.put(path, file)
+            self._open[path] = file
         return file
 
     def unmap(self, paths: Collection[str]) -> None:
         """Close some files."""
         for path in paths:
-            self._open.pop(path)
+            self._open.pop(path, None)

@@ -6,11 +6,11 @@ from collections.abc import Hashable, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
+from cachetools import Cache, LRUCache
 
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import Part
-from themis_server.lru import LruCache
 from themis_server.worker.channel import Channel
 from themis_server.worker.memory import MemoryLimit
 from themis_server.worker.messages import FindSearchIndex, IndexState, LogWarning, WatchSearchIndex
@@ -28,7 +28,7 @@ class _ReaderKey(NamedTuple):
     shards: frozenset[int]
 
 
-class OpenIndexes(LruCache[_ReaderKey, SegmentReader[Any]]):
+class OpenIndexes(LRUCache[_ReaderKey, SegmentReader[Any]]):
     """The readers that a worker keeps between queries."""
 
     def __init__(self, files: DerivedFiles) -> None:
@@ -64,7 +64,9 @@ class SearchIndexProvider:
         channel, readers, problem = self._channel, self._readers, ""
         for _ in range(_ATTEMPTS_MAX):
             # A failed attempt may have unmapped files, which resets their readers.
-            cursors = [one.cursor for key, one in readers.items() if key.shards == snapshot.shards and one.cursor]
+            # `items` would mark every reader as used.
+            candidates = [Cache.__getitem__(readers, key) for key in readers if key.shards == snapshot.shards]
+            cursors = [one.cursor for one in candidates if one.cursor]
             wanted = FindSearchIndex(channel.next_number(), kind, collection, names, cursors, may_build)
             with self._limit.lifted():  # the reader outlives this query
                 state = _index_state.decode(channel.call(wanted))
@@ -74,7 +76,7 @@ class SearchIndexProvider:
                 reader = readers.get(key) or SegmentReader(
                     FORMATS[kind](state.names), collection, snapshot.shards, readers.files
                 )
-                readers.put(key, reader)
+                readers[key] = reader
                 try:
                     reader.update(state, snapshot.stored)
                     return reader.with_changes(snapshot.unresolved_keys(collection), snapshot)

@@ -159,3 +159,17 @@ def test_collections_are_scanned_while_the_folder_cannot_be_made(kept: DerivedFi
     kept.folder.touch()
     kept.record_scan(7, ["a"], HERE)
     assert kept.find(7, ["a"], HERE, kept.marks()) is None
+
+
+def test_the_least_recently_used_collection_loses_its_file_and_its_watch(
+    kept: DerivedFileRegistry, state: _State, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("themis_server.derived.registry._COLLECTIONS_MAX", 2)
+    path = Path(_make(kept, "a"))
+    kept.record_scan(8, ["a"], HERE)
+    kept.find(7, ["a"], HERE, kept.marks())
+
+    kept.record_scan(9, ["a"], HERE)
+    assert ([collection for collection, _ in kept.marks()], path.exists()) == ([7, 9], True)
+    kept.record_scan(10, ["a"], HERE)
+    assert (len(state.watches), path.exists()) == (2, False)

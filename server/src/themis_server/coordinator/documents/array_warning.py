@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 import msgspec
+from cachetools import LRUCache
 
 from themis_server.clock import Clock
 from themis_server.coordinator.documents.statements import DocumentStatement
@@ -17,7 +18,6 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.lru import LruCache
 from themis_server.query.errors import Number
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.conditions import Junction, leaves
@@ -43,7 +43,7 @@ class ArrayWarnings:
         self._gateway = gateway
         self._forwarder = forwarder
         self._now_s = clock.monotonic_s
-        self._used_until_s = LruCache[int, float](_TRACKED_MAX)
+        self._used_until_s = LRUCache[int, float](_TRACKED_MAX)
 
     async def after(
         self, statement: DocumentStatement, request: QueryRequest, stats: Mapping[str, Any] | None
@@ -70,7 +70,7 @@ class ArrayWarnings:
 
     def _charge(self, key: int, cost_s: float) -> None:
         now_s = self._now_s()
-        self._used_until_s.put(key, max(self._used_until_s.get(key) or now_s, now_s) + cost_s)
+        self._used_until_s[key] = max(self._used_until_s.get(key) or now_s, now_s) + cost_s
 
     async def _search(
         self,

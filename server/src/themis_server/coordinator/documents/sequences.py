@@ -8,6 +8,7 @@ from typing import Final
 from weakref import WeakValueDictionary
 
 import msgspec
+from cachetools import LRUCache
 
 from themis_server._generated.names import Key, key_of
 from themis_server.clock import Clock
@@ -20,7 +21,6 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.gateway.sequence_defaults import create_sequences
-from themis_server.lru import LruCache
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
 from themis_server.security.rights import SYSTEM
@@ -43,7 +43,7 @@ class Sequences:
         self._gateway = gateway
         self._updater = updater
         self._clock = clock
-        self._unsuspended = LruCache[int, bool](10_000)
+        self._unsuspended = LRUCache[int, bool](10_000)
         """By collection id. It stays true, because a recovery restarts every node."""
         self._waiting: dict[tuple[str, str], _Increment] = {}
         self._turns = WeakValueDictionary[tuple[str, str], asyncio.Lock]()
@@ -111,7 +111,7 @@ class Sequences:
                 raise
             return  # the sequences were just dropped, and start again
         if suspension is None:
-            self._unsuspended.put(handle.collection.id, True)
+            self._unsuspended[handle.collection.id] = True
         else:
             await sequence_suspension.require_set(self._gateway, handle, suspension, update.key)
 

@@ -11,11 +11,12 @@ from bisect import bisect_right, insort
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from cachetools import LRUCache
+
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError
 from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.scan import Scanner
-from themis_server.lru import LruCache
 from themis_server.metadata.catalog import Collection
 from themis_server.storage import values
 
@@ -65,7 +66,7 @@ class SnapshotLister:
     def __init__(self, scanner: Scanner, logs: ChangeLogs) -> None:
         self._scanner = scanner
         self._logs = logs
-        self._indexes = LruCache[tuple[int, tuple[int, ...], bytes], _UndoIndex](_LISTINGS_MAX)
+        self._indexes = LRUCache[tuple[int, tuple[int, ...], bytes], _UndoIndex](_LISTINGS_MAX)
 
     async def page(
         self, handle: CollectionHandle, feed: Sequence[Collection], offset: bytes, after: bytes, limit: int
@@ -77,7 +78,7 @@ class SnapshotLister:
             raise StaleCollectionError
         index = self._indexes.get(key := (collection.id, logs_of(feed), offset))
         if index is None or not index.low <= after < index.high:
-            self._indexes.put(key, index := _UndoIndex(offset, after))
+            self._indexes[key] = index = _UndoIndex(offset, after)
         await self._catch_up(index, collection, feed)
         end = max(after, min(page.next_after or _LAST_UUID, index.high))
         changed = {uuid: at for uuid, at in index.following(after, limit + 1).items() if uuid <= end}
@@ -95,7 +96,7 @@ class SnapshotLister:
             if one.previous
         ]
         if end == _LAST_UUID:
-            self._indexes.pop(key)
+            self._indexes.pop(key, None)
         return sorted(listed), None if end == _LAST_UUID else end
 
     async def _catch_up(self, index: _UndoIndex, collection: Collection, feed: Sequence[Collection]) -> None:

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Final, TypeAlias
 
 import msgspec
+from cachetools import LRUCache
 
-from themis_server.lru import LruCache
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_keys import schema_key
 from themis_server.metadata.graphs import GraphRecord
@@ -31,14 +31,14 @@ class DefinitionSizes:
 
     def __init__(self, catalog: Catalog) -> None:
         self._catalog = catalog
-        self._sizes = LruCache[tuple[str, int], int](_CACHED_MAX)
+        self._sizes = LRUCache[tuple[str, int], int](_CACHED_MAX)
 
     def total(self, namespace: str) -> int:
         """Return the bytes of all definitions of a namespace."""
         total = 0
         for key, revision, record in self._definitions(namespace):
             if (size := self._sizes.get((key, revision))) is None:
-                self._sizes.put((key, revision), size := size_of_definition(record))
+                self._sizes[key, revision] = size = size_of_definition(record)
             total += size
         return total
 

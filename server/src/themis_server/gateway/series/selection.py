@@ -13,6 +13,7 @@ from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
 import orjson
+from cachetools import LRUCache
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
@@ -23,7 +24,6 @@ from themis_server.gateway.resolve import CollectionHandle
 from themis_server.gateway.routing.rerouting import split
 from themis_server.gateway.shards import Shards
 from themis_server.indexes.secondary.entries import Field, Index, IndexCondition, Span, parse_field, spans
-from themis_server.lru import LruCache
 from themis_server.shard.read_guard import Consistency
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES
@@ -67,8 +67,8 @@ class SeriesSelector:
     def __init__(self, gateway: Gateway, shards: Shards) -> None:
         self._gateway = gateway
         self._shards = shards
-        self._cache = LruCache[int, _Cached](POSTINGS_BYTES_MAX, weigh=lambda cached: cached.size_bytes)
-        self._is_large = LruCache[int, bool](_LARGE_COLLECTIONS_MAX)
+        self._cache = LRUCache[int, _Cached](POSTINGS_BYTES_MAX, getsizeof=lambda cached: cached.size_bytes)
+        self._is_large = LRUCache[int, bool](_LARGE_COLLECTIONS_MAX)
         """Whether the last scan of a collection found it worth caching."""
 
     async def select(
@@ -85,7 +85,7 @@ class SeriesSelector:
         async for candidates in self._candidates(handle, wanted, session):
             if candidates is None:
                 return []
-            if (cached := self._cache.peek(collection)) is not None and candidates is cached.postings.candidates({}):
+            if (cached := self._cache.get(collection)) is not None and candidates is cached.postings.candidates({}):
                 if cached.everything is not None:
                     return cached.everything
                 whole = cached
@@ -101,7 +101,7 @@ class SeriesSelector:
                 )
         series = _by_tags(series) if len(series) <= _FETCHED_MAX else await asyncio.to_thread(_by_tags, series)
         if whole is not None and (parsed := whole._replace(everything=series)).size_bytes <= POSTINGS_BYTES_MAX:
-            self._cache.put(collection, parsed)
+            self._cache[collection] = parsed
         return series
 
     async def _candidates(
@@ -122,7 +122,7 @@ class SeriesSelector:
             if (cached := self._cache.get(collection.id)) is not None and cached.versions == versions:
                 yield cached.postings.candidates(wanted)
                 return
-            self._cache.pop(collection.id)
+            self._cache.pop(collection.id, None)
         async for documents in self._scan(handle, versions, session):
             yield documents
 
@@ -148,9 +148,9 @@ class SeriesSelector:
             if (after := page.next_after) is None:
                 break
         is_large = count >= CACHED_SERIES_MIN and size_bytes <= POSTINGS_BYTES_MAX
-        self._is_large.put(collection, is_large)
+        self._is_large[collection] = is_large
         if is_large and versions and versions == await self._versions(collection, handle.context.consistency, session):
-            self._cache.put(collection, _Cached(versions, await asyncio.to_thread(TagPostings, series)))
+            self._cache[collection] = _Cached(versions, await asyncio.to_thread(TagPostings, series))
 
     async def _versions(
         self, collection: int, consistency: Consistency, session: dict[str, int]

@@ -6,6 +6,7 @@ import asyncio
 import secrets
 from typing import Final
 
+from cachetools import LRUCache
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
@@ -14,7 +15,6 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.rounds import notify, run_step
-from themis_server.lru import LruCache
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.snapshot_views import PINS_MAX
@@ -31,7 +31,7 @@ class PinnedSnapshots:
         self._routing = routing
         self._catalog_sync = catalog_sync
         self._now_s = clock.monotonic_s
-        self._renewed = LruCache[bytes, tuple[float, ShardMap]](PINS_MAX)
+        self._renewed = LRUCache[bytes, tuple[float, ShardMap]](PINS_MAX)
         """When this node last renewed each, and the shard map that it must not forget meanwhile."""
 
     async def open(self, user: str = "") -> SnapshotRef:
@@ -49,7 +49,7 @@ class PinnedSnapshots:
                 )
             except ThemisServerError as error:
                 raise snapshot_lost(error.detail) from None
-            self._renewed.put(ref.id, (self._now_s(), snapshot.shard_map))
+            self._renewed[ref.id] = (self._now_s(), snapshot.shard_map)
         return ref
 
     async def use(self, ref: SnapshotRef) -> Consistency:
@@ -60,13 +60,13 @@ class PinnedSnapshots:
             raise snapshot_lost("its nodes are not those of this cluster")
         renewed = self._renewed.get(ref.id)
         if renewed is None or self._now_s() - renewed[0] > self._snapshots.renewal_s:
-            self._renewed.put(ref.id, (self._now_s(), shard_map))
+            self._renewed[ref.id] = (self._now_s(), shard_map)
             await notify(self._routing, ref, Renew())  # its reads may reach only some of the nodes
         return consistency
 
     async def close(self, ref: SnapshotRef) -> None:
         """Release a snapshot. Idempotent."""
-        self._renewed.pop(ref.id)
+        self._renewed.pop(ref.id, None)
         if self._is_valid(ref):
             await notify(self._routing, ref, Release())
 

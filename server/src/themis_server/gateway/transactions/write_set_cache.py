@@ -10,13 +10,14 @@ import secrets
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, TypeVar
 
+from cachetools import FIFOCache
+
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.context import RequestContext
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.pending_writes import PendingWrites, ReplayContext
-from themis_server.lru import LruCache
 from themis_server.query.commit.pending import OpenTransaction, parse_write_set_name
 from themis_server.query.store import Collection
 from themis_server.query.writes.placeholders import PREFIXES
@@ -48,7 +49,8 @@ class WriteSetCache:
         self._node = node
         self._now_s = clock.monotonic_s
         self._prefixes = _random_prefixes()
-        self._entries = LruCache[str, _CachedWrites](_CAPACITY_BYTES, weigh=lambda entry: entry.memory_bytes)
+        self._entries = FIFOCache[str, _CachedWrites](_CAPACITY_BYTES, getsizeof=lambda entry: entry.memory_bytes)
+        """A statement takes its entry out, so the first is the least recently used."""
 
     async def run(
         self,
@@ -67,7 +69,7 @@ class WriteSetCache:
             return await statement(OpenTransaction(next(self._prefixes), read_count=read_count))
         key, has_reported_bases = parse_write_set_name(write_set)
         if write_set:
-            entry = self._entries.pop(key)
+            entry = self._entries.pop(key, None)
             if entry is None or entry.applied > len(operations) or not await entry.writes.is_current(context):
                 detail = "this node has not cached the transaction's writes; send all operations, without write_set"
                 raise ThemisServerError(ErrorCode.WRITE_SET_UNKNOWN, detail)
@@ -104,9 +106,9 @@ class WriteSetCache:
     def _keep(self, key: str, writes: PendingWrites, applied: int) -> None:
         now_s = self._now_s()
         while (oldest := next(iter(self._entries.items()), None)) and oldest[1].used_s + _IDLE_S < now_s:
-            self._entries.pop(oldest[0])
+            del self._entries[oldest[0]]
         if key and (size := writes.memory_bytes) <= _CAPACITY_BYTES:
-            self._entries.put(key, _CachedWrites(writes, applied, size, now_s))
+            self._entries[key] = _CachedWrites(writes, applied, size, now_s)
 
 
 def _random_prefixes() -> Iterator[int]:

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from typing import Final, Generic, TypeVar
 
 import msgspec
+from cachetools import LRUCache
 
-from themis_server.lru import LruCache
 from themis_server.query.spill.file import SpillFile
 from themis_server.query.spill.space import SpillSpace
 
@@ -36,7 +36,7 @@ class Records(Generic[T]):
         self._starts = array("i", [0])
         self._tail: list[T] = []
         self._tail_bytes = 0
-        self._cache: LruCache[int, list[T]] = LruCache(_CACHED_BLOCKS)
+        self._cache: LRUCache[int, list[T]] = LRUCache(_CACHED_BLOCKS)
 
     def append(self, record: T, size: int) -> None:
         """Add a record that holds `size` bytes."""
@@ -61,5 +61,5 @@ class Records(Generic[T]):
         if block is None:
             held, file = self._held, self._file
             block = self._decode_block(held[at] if file is None or at < len(held) else file.read(at - len(held)))
-            self._cache.put(at, block)
+            self._cache[at] = block
         return block[number - self._starts[at]]

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import math
+from collections import OrderedDict
 from collections.abc import Callable
 from typing import Any, Final
 
-from themis_server.lru import LruCache
 from themis_server.query.comparisons.numeric_strings import check_ordering, compare_operands
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.matching import like, regex_test
@@ -154,10 +154,13 @@ def is_in(value: Any, array: Any) -> bool:
 
 def _cached_set(array: list[Any]) -> ValueSet | None:
     """Return an array as a set if it was searched often, since it is then probably the same for all rows."""
-    cached = _recent_arrays.get(id(array))
-    if cached is None or cached.array is not array:
-        _recent_arrays.put(id(array), _CachedArray(array))
+    cached = _recent_arrays.get(key := id(array))  # an entry keeps its array alive, so that no other gets its id
+    if cached is None:
+        if len(_recent_arrays) >= _RECENT_ARRAYS_MAX:
+            _recent_arrays.popitem(last=False)
+        _recent_arrays[key] = _CachedArray(array)
         return None
+    _recent_arrays.move_to_end(key)
     cached.searches += 1
     if cached.members is None and cached.searches > _LINEAR_SEARCHES_MAX:
         cached.members = ValueSet(array)
@@ -210,7 +213,8 @@ class _CachedArray:
         self.searches = 1
 
 
-_recent_arrays: Final[LruCache[int, _CachedArray]] = LruCache(_RECENT_ARRAYS_MAX)
+_recent_arrays: Final = OrderedDict[int, _CachedArray]()
+"""Least recently used first. It is used for every row, where an `LRUCache` would cost more than the search."""
 """Recently searched arrays, by `id()`."""
 
 

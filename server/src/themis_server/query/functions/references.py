@@ -7,8 +7,8 @@ from functools import lru_cache, partial
 from typing import Any, Final
 
 import msgspec
+from cachetools import LRUCache
 
-from themis_server.lru import LruCache
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
@@ -95,8 +95,8 @@ def _convert_array(run: Run, array: list[Any], convert: Converter) -> Any:
     """Convert a long array only once, since IN is usually given the same one for all rows."""
     if len(array) < _CACHED_LENGTH_MIN:
         return convert(array, run.store.namespace)
-    cache = run.shared(convert, partial(LruCache[int, tuple[Any, Any]], _CACHED_ARRAYS))
+    cache = run.shared(convert, partial(LRUCache[int, tuple[Any, Any]], _CACHED_ARRAYS))
     if (entry := cache.get(id(array))) is None:
         # The entry keeps the array alive, so that no other gets its id.
-        cache.put(id(array), entry := (array, convert(array, run.store.namespace)))
+        cache[id(array)] = entry = (array, convert(array, run.store.namespace))
     return entry[1]

@@ -12,13 +12,13 @@ from contextlib import contextmanager, suppress
 from itertools import islice
 from typing import Final, ParamSpec, TypeVar
 
+from cachetools import LRUCache
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.lookup import MATCHES_ALWAYS_ALLOWED, document_key
 from themis_server.indexes.secondary.ordered import in_batches, position_of, representatives
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.lru import LruCache
 from themis_server.query.commit.writing_store import CommitService, WriteInspector, WritingStore
 from themis_server.query.errors import QueryError
 from themis_server.query.scatter.probes import (
@@ -70,8 +70,8 @@ class _Cache:
     """What has been read since the query last wrote, or asked for the latest data."""
 
     def __init__(self, size: int) -> None:
-        self.results = LruCache[Probe, Matches](size // 2, weigh=_weight)
-        self.documents = LruCache[tuple[int, bytes], bytes](size // 2, weigh=_document_weight)
+        self.results = LRUCache[Probe, Matches](size // 2, getsizeof=_weight)
+        self.documents = LRUCache[tuple[int, bytes], bytes](size // 2, getsizeof=_document_weight)
         """Empty for a document that does not exist."""
         self.invalidations = 0
 
@@ -219,11 +219,17 @@ class ScatterStore:
                 stored = dict(zip(found.keys, found.values, strict=True))
                 self._remember(probe.collection, [(one, stored.get(one, b"")) for one in probe.uuids[: found.count]])
             elif found.status is not Status.DEFERRED:
-                self._results.put(probe, found)
+                try:
+                    self._results[probe] = found
+                except ValueError:  # it is larger than the cache
+                    self._results.pop(probe, None)
 
     def _remember(self, collection: Collection, pairs: Iterable[Pair]) -> None:
         for uuid, stored in pairs:
-            self._documents.put((collection.id, uuid), stored)
+            try:
+                self._documents[collection.id, uuid] = stored
+            except ValueError:  # it is larger than the cache
+                self._documents.pop((collection.id, uuid), None)
 
     def _result(self, probe: Probe, *, is_certain: bool = False) -> Matches:
         """Return the result of a probe. `is_certain`: its values cannot stem from an earlier guess."""

@@ -5,6 +5,7 @@ from functools import cache
 from random import Random
 
 import pytest
+from cachetools import LRUCache
 
 from server.tests.unit.query import respelling
 from server.tests.unit.query.helpers import run_query
@@ -12,7 +13,6 @@ from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.respelling import AWKWARD, SHAPES, Speller, any_condition, reads_max, spellings
 from server.tests.unit.query.sharded_store import ShardedStore
-from themis_server.lru import LruCache
 from themis_server.query import planning
 from themis_server.query.comparisons import intervals
 from themis_server.query.optimizer import normalization, predicates
@@ -117,6 +117,6 @@ def test_no_condition_loses_rows(seeds: range) -> None:
     ids=["prefixes without casts", "a wrong negation", "no inlining"],
 )
 def test_a_planted_fault_is_found(monkeypatch, names, name, fault, shape, finding) -> None:
-    monkeypatch.setattr(planning, "_plan_cache", LruCache(1))
+    monkeypatch.setattr(planning, "_plan_cache", LRUCache(1))
     monkeypatch.setitem(names, name, fault)
     assert any(one.startswith(finding) for one in findings(shape, 30))

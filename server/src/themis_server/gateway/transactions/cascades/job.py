@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
+from cachetools import LRUCache
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
@@ -30,7 +31,6 @@ from themis_server.gateway.transactions.transaction import Item
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobFailedError, JobInterruptedError
-from themis_server.lru import LruCache
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog_records import CascadeRecord
 from themis_server.metadata.foreign_keys import ForeignKey
@@ -73,9 +73,9 @@ class JobContext:
     clock: Clock
     jobs: JobRegistry
     slots: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(_TRANSACTIONS_MAX))
-    obstacles: LruCache[bytes, tuple[ForeignKey, bytes]] = field(default_factory=lambda: LruCache(1000))
+    obstacles: LRUCache[bytes, tuple[ForeignKey, bytes]] = field(default_factory=lambda: LRUCache(1000))
     """By root, the child that refused its last delete. It is checked first, so a retry learns of it quickly."""
-    refusals: LruCache[str, ThemisServerError] = field(default_factory=lambda: LruCache(1000))
+    refusals: LRUCache[str, ThemisServerError] = field(default_factory=lambda: LRUCache(1000))
     """By job, for the requests that wait on this node."""
     written: int = 0
     """How many documents they have deleted or changed."""
@@ -136,7 +136,7 @@ class CascadeJob:
 
     async def _decide(self, traversal: Traversal, stored: bytes) -> None:
         context = self._context
-        context.refusals.pop(self._execution.job.id)
+        context.refusals.pop(self._execution.job.id, None)
         preflight = Preflight(traversal, context.inspector, context.handle, self._progress, context.service.commands)
         try:
             if (known := context.obstacles.get(self._root)) is not None:
@@ -149,9 +149,9 @@ class CascadeJob:
                 raise
             await self._confirm(traversal)
             self._failure = error.detail
-            context.refusals.put(self._execution.job.id, error)
+            context.refusals[self._execution.job.id] = error
             if preflight.obstacle is not None:
-                context.obstacles.put(self._root, preflight.obstacle)
+                context.obstacles[self._root] = preflight.obstacle
             return
         await self._execution.sleep(0)  # a paused delete can still be canceled
         await self._confirm(traversal)

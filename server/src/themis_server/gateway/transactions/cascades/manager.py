@@ -116,7 +116,7 @@ class CascadeManager:
             )
         name = violations.id_of(collection.name, values.name_of(stored), root[4:])
         record = CascadeRecord(root[4:], name, version, context.clock.unix_ms(), item.write.expect, self._me)
-        context.refusals.pop(cascade_job_id(root, record))
+        context.refusals.pop(cascade_job_id(root, record), None)
         await self._records.swap(root, None, record)
 
     def _deadline(self, item: Item, record: CascadeRecord) -> Callable[[int], bool]:
