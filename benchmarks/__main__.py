@@ -173,7 +173,7 @@ def _measure(scenario: Scenario, bench: Bench) -> tuple[list[Figure], str]:
         return scenario(bench), ""
     except IncompleteRunError as error:
         return error.figures, str(error)
-    except (ServerError, ClusterError, PeerMissingError, wrk.WrkError) as error:
+    except (ServerError, ClusterError, TimeoutError, PeerMissingError, wrk.WrkError) as error:
         return [], str(error)
     except Exception as error:  # recorded, so that the remaining scenarios of a long run are still measured
         traceback.print_exc()

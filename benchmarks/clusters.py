@@ -197,7 +197,7 @@ def running(
     )
     try:
         state = forming.form(plan, lambda _said: None)
-    except ClusterError as error:
+    except (ClusterError, TimeoutError) as error:
         raise servers.ServerError(str(error)) from error
     cluster = Cluster(state)
     try:
@@ -205,7 +205,7 @@ def running(
             wait_for_first_split(cluster)
         cluster.wait_balanced()
         yield cluster
-    except ClusterError as error:
+    except (ClusterError, TimeoutError) as error:
         raise servers.ServerError(str(error)) from error
     finally:
         for member in state.programs:

@@ -14,7 +14,7 @@ from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import documents, mixed, requests
 from benchmarks.load.paced import Plan, quantile
-from benchmarks.servers import ServerError
+from benchmarks.servers import ServerError, connect
 from themis import AsyncThemisClient, ThemisError, TlsOptions
 from tools import credentials
 from tools.cluster import forming
@@ -139,7 +139,7 @@ def _write(node: NodeState, key: str) -> float:
     end_s = time.monotonic() + _TIMEOUT_S
     headers = credentials.authorization() | {"Content-Type": "application/json"}
     while time.monotonic() < end_s:
-        connection = nodes.connect(node.client_host, node.client_port, _ASK_TIMEOUT_S, node.client_ca)
+        connection = connect(node, _ASK_TIMEOUT_S)
         try:
             connection.request("PUT", requests.entity_path(key), documents.document(0), headers)
             answer = connection.getresponse()

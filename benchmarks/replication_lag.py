@@ -15,7 +15,7 @@ from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.load import documents, mixed, requests
 from benchmarks.load.mixed import checked
 from benchmarks.load.paced import Plan, quantile
-from benchmarks.servers import ServerError
+from benchmarks.servers import ServerError, connect
 from tools import credentials
 from tools.cluster import process as nodes
 from tools.cluster.state import NodeState
@@ -108,10 +108,7 @@ def _visibility(cluster: clusters.Cluster, keys: Sequence[str], seen: list[float
     """Periodically write at a leader, and append to `seen` the milliseconds until a follower shows it."""
     leaders = cluster.leaders()
     picked = list(leaders.key_of_each_shard(keys).items())
-    connections = {
-        node.id: nodes.connect(node.client_host, node.client_port, _SEEN_TIMEOUT_S, node.client_ca)
-        for node in cluster.nodes
-    }
+    connections = {node.id: connect(node, _SEEN_TIMEOUT_S) for node in cluster.nodes}
     turn = 0
 
     def probe() -> None:

@@ -4,26 +4,23 @@ from __future__ import annotations
 
 import contextlib
 import http.client
-import os
-import signal
 import socket
+import ssl
 import subprocess
-import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import node_defaults, node_keys, ports, tree
-from tools.cluster.process import connect
+from tools import node_keys, ports, tree
+from tools.cluster import process
+from tools.cluster.state import NodeState
 
-HOST = "127.0.0.1"
-_POLL_S = 0.01
+HOST = process.HOST
 _ASK_TIMEOUT_S = 2.0
-_STOP_TIMEOUT_S = 25.0
 
 
 class ServerError(Exception):
-    """A server failed to start, or gave an unexpected response."""
+    """A server gave an unexpected response."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,16 +36,9 @@ class RunningServer:
         return self.process.pid
 
 
-def answers(path: str, status: int = http.client.OK) -> Callable[[int], bool]:
-    """Return a readiness check that expects `status` for a GET of `path`."""
-
-    def ready(port: int) -> bool:
-        try:
-            return ask(port, "GET", path)[0] == status
-        except (OSError, http.client.HTTPException):
-            return False
-
-    return ready
+def answers(path: str) -> Callable[[int], bool]:
+    """Return a readiness check that expects a GET of `path` to succeed."""
+    return lambda port: process.answers(f"http://{HOST}:{port}{path}")
 
 
 def listens(port: int) -> bool:
@@ -62,49 +52,12 @@ def listens(port: int) -> bool:
 
 @contextlib.contextmanager
 def running(
-    command: Sequence[str],
-    port: int,
-    ready: Callable[[int], bool],
-    *,
-    log: Path,
-    timeout_s: float = 60.0,
-    cwd: Path = tree.ROOT,
+    command: Sequence[str], port: int, ready: Callable[[int], bool], *, log: Path, cwd: Path = tree.ROOT
 ) -> Iterator[RunningServer]:
-    """Run a server that listens on `port` of the loopback interface.
-
-    Args:
-        command: The program and its arguments.
-        port: Where `ready` asks it.
-        ready: Whether a server answers at a port.
-        log: Where its output goes.
-        timeout_s: How long it may take to be ready.
-        cwd: The directory it runs in.
-
-    Raises:
-        ServerError: It ended, or was not ready in time.
-    """
-    inherited = {key: value for key, value in os.environ.items() if not key.startswith("THEMIS_")}
-    begun_s = time.monotonic()
-    with log.open("wb") as output:
-        process = subprocess.Popen(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=output,
-            stderr=subprocess.STDOUT,
-            start_new_session=True,
-            cwd=cwd,
-            env={**inherited, **node_defaults.environment(command[0])},
-        )
-    try:
-        while not ready(port):
-            if process.poll() is not None:
-                raise ServerError(f"{Path(command[0]).name} exited with {process.returncode}:\n{_tail(log)}")
-            if time.monotonic() - begun_s > timeout_s:
-                raise ServerError(f"{Path(command[0]).name} was not ready after {timeout_s:.0f} s:\n{_tail(log)}")
-            time.sleep(_POLL_S)
-        yield RunningServer(process, port)
-    finally:
-        stop(process)
+    """Run a server that listens on `port` of the loopback interface, where `ready` asks it."""
+    name, environment = Path(command[0]).name, process.clean_environment()
+    with process.running(name, command, lambda: ready(port), log, environment, cwd) as server:
+        yield RunningServer(server, port)
 
 
 @contextlib.contextmanager
@@ -116,45 +69,26 @@ def themis(data: Path, program: Path | None = None, /, **settings: str) -> Itera
         program: The `themis-server` of another build.
         settings: Overrides, `section__key="value"`.
     """
-    port = ports.single()
-    command = [str(program or tree.VENV / "bin" / "themis-server"), "start", "--data", str(data), "--port", str(port)]
-    command += node_keys.default_flags()
-    for name, value in settings.items():
-        command += ["--set", f"{name.replace('__', '.')}={value}"]
-    with running(command, port, answers("/health/ready"), log=data.with_suffix(".log")) as server:
-        yield server
-
-
-def stop(process: subprocess.Popen[bytes]) -> None:
-    """Ask a server to stop, and kill it and all it started if it does not."""
-    with contextlib.suppress(ProcessLookupError):
-        process.send_signal(signal.SIGTERM)
-    try:
-        process.wait(_STOP_TIMEOUT_S)
-    except subprocess.TimeoutExpired:
-        kill(process)
-
-
-def kill(process: subprocess.Popen[bytes]) -> None:
-    """Kill a server's process group with SIGKILL."""
-    with contextlib.suppress(ProcessLookupError):
-        os.killpg(process.pid, signal.SIGKILL)
-    process.wait()
+    port, log = ports.single(), data.with_suffix(".log")
+    chosen = node_keys.default_settings() | {name.replace("__", "."): value for name, value in settings.items()}
+    with process.running_node(data, port, log, program, chosen, process.clean_environment()) as server:
+        yield RunningServer(server, port)
 
 
 def ask(
     port: int, method: str, path: str, body: bytes | None = None, *, authorization: str = "", ca: str = ""
 ) -> tuple[int, bytes]:
     """Send one request, over TLS if the file of a CA is given; returns status and body."""
-    connection = connect(HOST, port, _ASK_TIMEOUT_S if body is None else 60.0, ca)
-    try:
-        headers = {"Content-Type": "application/json"} if body is not None else {}
-        connection.request(method, path, body, headers | ({"Authorization": authorization} if authorization else {}))
-        answer = connection.getresponse()
-        return answer.status, answer.read()
-    finally:
-        connection.close()
+    url, headers = (
+        f"http{'s' if ca else ''}://{HOST}:{port}{path}",
+        {"Authorization": authorization} if authorization else {},
+    )
+    return process.request(method, url, body, headers=headers, timeout_s=_ASK_TIMEOUT_S if body is None else 60, tls=ca)
 
 
-def _tail(log: Path, lines: int = 12) -> str:
-    return "\n".join(log.read_text(encoding="utf-8", errors="replace").splitlines()[-lines:])
+def connect(node: NodeState, timeout_s: float) -> http.client.HTTPConnection:
+    """Return a connection for timed requests, which httpx would slow down. It opens with the first."""
+    if not node.client_ca:
+        return http.client.HTTPConnection(node.client_host, node.client_port, timeout=timeout_s)
+    context = ssl.create_default_context(cafile=node.client_ca)
+    return http.client.HTTPSConnection(node.client_host, node.client_port, timeout=timeout_s, context=context)

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable
 
 from tools.cluster import forming, process
 from tools.cluster.state import ClusterState, NodeState
+from tools.waiting import wait_for
 
 _COMPLETE_TIMEOUT_S = 120.0
 
@@ -35,7 +36,7 @@ def add_site(
 def wait_complete(standby: Iterable[NodeState]) -> None:
     """Wait until standby nodes have a current copy of all shards."""
     for node in standby:
-        process.wait_for(lambda: 0 < lag_s(node) < 2, f"{node.id} was not current", _COMPLETE_TIMEOUT_S)  # noqa: B023
+        wait_for(lambda: 0 < lag_s(node) < 2, f"{node.id} to be current", _COMPLETE_TIMEOUT_S, process.POLL_S)  # noqa: B023
 
 
 def lag_s(node: NodeState) -> float:

@@ -85,7 +85,7 @@ def main(arguments: list[str] | None = None) -> int:
         return 2
     try:
         found = _run_moves(options) if has_moves else _run_faults(options)
-    except ClusterError as error:
+    except (ClusterError, TimeoutError) as error:
         print(error, file=sys.stderr)
         return 1
     except KeyboardInterrupt:

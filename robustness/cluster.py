@@ -8,7 +8,6 @@ is started without them.
 from __future__ import annotations
 
 import signal
-import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -21,8 +20,8 @@ from robustness.undo import Action, Undo
 from themis.placement import TokenTable
 from tools.cluster import process
 from tools.cluster.state import ClusterState, NodeState
+from tools.waiting import wait_for
 
-_POLL_S: Final = 0.05
 _LOG_TAIL: Final = 1500
 
 
@@ -156,14 +155,13 @@ class Node:
 
     def wait_ready(self, timeout_s: float = process.READY_TIMEOUT_S) -> None:
         """Wait until the node is ready; raises `StartFailed` if it exits or the wait times out."""
-        deadline_s = time.monotonic() + timeout_s
-        while not self.ready():
-            if not self.running:
-                self._forget()
-                raise StartFailed(f"{self.id} exited: {self.read_log()[-_LOG_TAIL:]}")
-            if time.monotonic() > deadline_s:
-                raise StartFailed(f"{self.id} is not ready after {timeout_s:g} s: {self.read_log()[-_LOG_TAIL:]}")
-            time.sleep(_POLL_S)
+        try:
+            process.wait_started(self.state, self.ready, timeout_s)
+        except process.ExitedError:
+            self._forget()
+            raise StartFailed(f"{self.id} exited: {self.read_log()[-_LOG_TAIL:]}") from None
+        except TimeoutError as error:
+            raise StartFailed(str(error)) from None
 
     def ready(self) -> bool:
         """Whether its readiness check passes."""
@@ -248,7 +246,7 @@ class Cluster:
                 found.append(topology)
             return topology is not None
 
-        processes.wait_for(has_topology, "a node to return the topology", 20)
+        wait_for(has_topology, "a node to return the topology", 20)
         table = TokenTable.from_wire(found[0]["tokens"])
         return TokenTable([(0, table.shard_for_uuid(self.tenants[namespace]))]) if namespace in self.tenants else table
 
@@ -263,7 +261,7 @@ class Cluster:
                     found.extend([shard["leader"], *[replica["node_id"] for replica in shard["replicas"]]])
             return bool(found)
 
-        processes.wait_for(has_leader, f"a leader of {shard_id}", 60)
+        wait_for(has_leader, f"a leader of {shard_id}", 60)
         return [self.nodes[node_id] for node_id in dict.fromkeys(found)]
 
     def leaders(self, asked: Sequence[str] = ()) -> dict[str, str | None]:
@@ -300,7 +298,7 @@ class Cluster:
             leaders = self.leaders()
             return bool(leaders) and all(leader in self.nodes for leader in leaders.values())
 
-        processes.wait_for(settled, "all nodes to be ready and all shards to have a leader", timeout_s)
+        wait_for(settled, "all nodes to be ready and all shards to have a leader", timeout_s)
 
     # Operations on all nodes
 

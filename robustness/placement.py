@@ -9,6 +9,7 @@ from robustness.cluster import Cluster, Node
 from robustness.probe import ask_json
 from tools.cluster import process
 from tools.cluster.state import ClusterError
+from tools.waiting import wait_for
 
 Placement = Literal["hashed", "colocated"]
 PLACEMENTS: Final[tuple[Placement, ...]] = get_args(Placement)
@@ -42,5 +43,5 @@ def _describe(node: Node, name: str) -> dict[str, Any]:
         found.update(ask_json(node.endpoint, f"/namespaces/{name}", _TIMEOUT_S) or {})
         return bool(found)
 
-    process.wait_for(has_answered, f"{node.id} did not describe the namespace {name}", _TIMEOUT_S)
+    wait_for(has_answered, f"{node.id} to describe the namespace {name}", _TIMEOUT_S, process.POLL_S)
     return found

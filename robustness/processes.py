@@ -8,11 +8,9 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-import time
-from collections.abc import Callable
 from pathlib import Path
 
-_POLL_S = 0.01
+from tools.waiting import wait_for
 
 
 def start_time(pid: int) -> int:
@@ -62,12 +60,3 @@ def resume(pid: int) -> None:
     """Resume a paused process."""
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, signal.SIGCONT)
-
-
-def wait_for(probe: Callable[[], object], what: str, timeout_s: float, poll_s: float = _POLL_S) -> None:
-    """Wait until `probe` is true; raises `TimeoutError`."""
-    deadline_s = time.monotonic() + timeout_s
-    while not probe():
-        if time.monotonic() > deadline_s:
-            raise TimeoutError(f"waited {timeout_s:g} s for {what}")
-        time.sleep(poll_s)

@@ -277,11 +277,11 @@ def _run(command: Sequence[str]) -> int:
 
 
 def _demo(options: argparse.Namespace, _rest: list[str]) -> int:
-    from tools.demo.node import NodeError, require_port  # imported late: a fifth of the startup time
+    from tools.demo.preflight import PreflightError, require_port  # imported late: a fifth of the startup time
 
     try:
         require_port(options.port)  # fail before the slow installation
-    except NodeError as error:
+    except PreflightError as error:
         print(error, file=sys.stderr)
         return 1
     bootstrap.ensure()

@@ -19,7 +19,6 @@ from pathlib import Path
 from themis import ThemisClient
 from tools import bootstrap, features, matrices, scratch_cluster, scratch_node, tree
 from tools.cluster.state import ClusterError
-from tools.demo.node import NodeError
 from tools.sdks import SDKS, SERVER
 
 _ADAPTERS = tree.CONFORMANCE / "adapters"
@@ -64,7 +63,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             with scratch_cluster.running("conformance") as directory:
                 act = [str(tree.PYTHON), "-m", "tools.cluster", "act", "--data", str(directory)]
                 return _run([*command, "--cluster", shlex.join(act)], report, token)
-    except (NodeError, ClusterError) as error:
+    except (ClusterError, TimeoutError) as error:
         print(error, file=sys.stderr)
         return 1
 

@@ -29,18 +29,13 @@ def default_settings() -> dict[str, str]:
     return settings(tree.CACHE / "keys", "node") if is_default() else {}
 
 
-def default_flags() -> list[str]:
-    """Return `default_settings` as arguments of `themis-server`."""
-    return [part for name, value in default_settings().items() for part in ("--set", f"{name}={value}")]
-
-
 def default_backup_keys() -> list[Path]:
     """Return the file of the backup key that nodes require if they are encrypted by default."""
     return [_key_file(tree.CACHE / "keys" / "backup.key")] if is_default() else []
 
 
 def _key_file(path: Path) -> Path:
-    # `./themis demo` imports this module before the server is installed.
+    # Imported late: cryptography is slow to load.
     from themis_server.security.master_keys import create_key_file
 
     if not path.exists():

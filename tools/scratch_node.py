@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from tools import ports, tree
-from tools.demo import node
+from tools.cluster import process
 
 
 @contextlib.contextmanager
@@ -24,13 +24,13 @@ def running(purpose: str, program: Path | None = None) -> Iterator[str]:
         Its URL.
 
     Raises:
-        NodeError: It does not start.
+        ClusterError: It does not start.
     """
     tree.CACHE.mkdir(exist_ok=True)
     folder = Path(tempfile.mkdtemp(prefix=f"{purpose}-", dir=tree.CACHE))
     try:
         port = ports.single()
-        with node.running(folder / "data", port, tree.LOGS / f"{purpose}-node.log", program):
-            yield f"http://{node.HOST}:{port}"
+        with process.running_node(folder / "data", port, tree.LOGS / f"{purpose}-node.log", program):
+            yield f"http://{process.HOST}:{port}"
     finally:
         shutil.rmtree(folder)

@@ -19,6 +19,7 @@ from benchmarks import clusters, servers
 from themis.placement import TokenTable
 from tools import previous, tree
 from tools.cluster import process
+from tools.waiting import wait_for
 
 PACKAGE_ROOT: Final = re.compile(r"^.*/(themis_server|site-packages|python3\.\d+)/")
 POOL_RECORDS: Final = 200
@@ -120,8 +121,11 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
         cluster = stack.enter_context(
             clusters.running(folder / "nodes", count, shards=shards, replicas=1, program=program, **_SETTINGS)
         )
-        process.wait_for(
-            lambda: len(set(cluster.leaders().of_shard.values())) == count, "a node got no shard", _TIMEOUT_S
+        wait_for(
+            lambda: len(set(cluster.leaders().of_shard.values())) == count,
+            "every node to lead a shard",
+            _TIMEOUT_S,
+            process.POLL_S,
         )
         probes = [stack.enter_context(socket.socket(socket.AF_UNIX)) for _ in cluster.nodes]
         for probe, node in zip(probes, cluster.nodes, strict=True):

@@ -13,6 +13,7 @@ from benchmarks.load.wrk import Load
 from benchmarks.peers.etcd import Etcd
 from benchmarks.peers.peer import Contender, Peer, PeerContext, PeerMissingError
 from benchmarks.peers.postgres import Postgres
+from tools.cluster.process import ExitedError
 
 READS = "GET 200 B, 16 connections, relative to {peer}"
 _PEERS: tuple[tuple[Peer, Threshold | None], ...] = (
@@ -41,7 +42,7 @@ def run(bench: Bench) -> list[Figure]:
             bench.say(f"starting and loading {peer.name}")
             try:
                 contenders[peer.name] = stack.enter_context(peer.running(setting))
-            except (PeerMissingError, servers.ServerError) as error:
+            except (PeerMissingError, servers.ServerError, ExitedError, TimeoutError) as error:
                 missing[peer.name] = str(error).splitlines()[0]
                 bench.say(f"not measured: {error}")
         bench.say(f"GET, {', '.join(contenders)} in turn")

@@ -18,6 +18,7 @@ from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, ThemisError
 from tools.cluster import forming, process
 from tools.cluster.state import NodeState
+from tools.waiting import wait_for
 
 FAULTS: Final = {"crashes": signal.SIGKILL, "goes silent": signal.SIGSTOP}
 WRITABLE: Final = "a zone {fault}: until every shard accepts writes"
@@ -92,7 +93,7 @@ def _wait_until_settled(cluster: clusters.Cluster) -> None:
         return bool(status) and not any(one["groups_lost"] for one in status["failure_domains"] if one.get("rack"))
 
     forming.wait_whole(cluster.state)
-    process.wait_for(is_settled, "the cluster did not report that it survives a zone", _SETTLED_TIMEOUT_S)
+    wait_for(is_settled, "the cluster to report that it survives a zone", _SETTLED_TIMEOUT_S, process.POLL_S)
     cluster.wait_balanced()
 
 

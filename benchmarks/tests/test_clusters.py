@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shutil
-from http.client import HTTPException
 from pathlib import Path
 
 import pytest
@@ -78,7 +77,7 @@ def test_both_load_generators_use_tls_and_never_repeat_an_idempotency_key(tmp_pa
             assert cluster.contender(spread, 2)(1, seed).report.requests > 0
         streams = mixed.streams(cluster, tmp_path, _KEYS, {mixed.KEYED_WRITE: 1})
         assert mixed.run(Plan(20, 1, 1, streams, connections_max=2, ca=cluster.ca)).failed == {}
-        with pytest.raises((OSError, HTTPException)):
+        with pytest.raises(ConnectionError):
             fill(cluster.port, _KEYS)
 
 

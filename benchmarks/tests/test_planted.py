@@ -17,6 +17,7 @@ from benchmarks.peers.bare_aiohttp import bare_aiohttp
 from benchmarks.rounds import Effort
 from benchmarks.scenarios import get
 from tools import ports
+from tools.cluster.process import ExitedError
 
 _answers = servers.answers("/")
 _EFFORT = Effort(rounds=1, round_s=1, warm_up_s=1)
@@ -73,7 +74,7 @@ def test_a_server_that_does_not_start_is_named_with_the_end_of_its_log(tmp_path:
     command = [sys.executable, "-c", "print('no licence'); raise SystemExit(3)"]
 
     with (
-        pytest.raises(servers.ServerError, match=r"exited with 3:\nno licence"),
+        pytest.raises(ExitedError, match=r"status 3.*\nno licence"),
         servers.running(command, ports.single(), servers.answers("/"), log=tmp_path / "log"),
     ):
         pass

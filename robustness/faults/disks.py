@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import ClassVar, Final
 
-from robustness import processes
 from robustness.cluster import Node
 from robustness.faults import FaultContext, Requirement, blocking
 from robustness.undo import Action
+from tools.waiting import wait_for
 
 MIB: Final = 1 << 20
 _ROOM_BYTES: Final = 256 * MIB
@@ -128,9 +128,7 @@ class Injection:
             command, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True
         )
         self._ticket = context.undo.push(Action.kill(self._process.pid))
-        processes.wait_for(
-            lambda: _traced(pid) or self._process.poll() is not None, "strace to attach", _FAIL_TIMEOUT_S
-        )
+        wait_for(lambda: _traced(pid) or self._process.poll() is not None, "strace to attach", _FAIL_TIMEOUT_S)
 
     def end(self) -> None:
         """Detach."""
@@ -169,7 +167,7 @@ class FsyncError:
         node = self._node = await context.leader()
         self._injection = await blocking(Injection, node.pid, "error=EIO", context)
         context.note(f"fsync of {node.id} fails", node)
-        await blocking(processes.wait_for, lambda: not node.running, f"{node.id} to exit", _FAIL_TIMEOUT_S)
+        await blocking(wait_for, lambda: not node.running, f"{node.id} to exit", _FAIL_TIMEOUT_S)
 
     async def stop(self, context: FaultContext) -> None:
         """Start it on a disk that works."""

@@ -31,7 +31,7 @@ def main() -> int:
     )
     try:
         print(run(options))
-    except (Failure, ClusterError) as failure:
+    except (Failure, ClusterError, TimeoutError) as failure:
         print(failure, file=sys.stderr)
         return 1
     return 0

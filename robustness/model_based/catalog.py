@@ -15,7 +15,7 @@ from robustness.model_based.model.expressions import index_text
 from robustness.model_based.oracle import Rows, is_reported_as
 from robustness.model_based.related import GRAPH, GRAPH_ENDS, KNOWS
 from robustness.model_based.session import WAIT_MAX_S, Mismatch, Session, judge
-from robustness.processes import wait_for
+from tools.waiting import wait_for
 
 _GRAPHS: Final = f"/namespaces/{NAMESPACE}/graphs"
 _UNSETTLED: Final = ("building", "beginning", "checking")

@@ -15,11 +15,11 @@ from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import NAMESPACE
 from robustness.placement import Placement, create_namespace, verify_placement
 from robustness.probe import ask
-from robustness.processes import wait_for
 from robustness.undo import Undo
 from tools import ports, tree
 from tools.cluster import forming
 from tools.cluster.state import ClusterError
+from tools.waiting import wait_for
 
 Fault = Literal["kill", "pause", "stop"]
 

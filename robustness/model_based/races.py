@@ -21,7 +21,7 @@ from robustness.model_based.model.lifecycle import LIVE, Change, State, Statemen
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.session import NO_SUCH_COLLECTION, WAIT_MAX_S, Mismatch, Session
 from robustness.placement import PLACEMENTS
-from robustness.processes import wait_for
+from tools.waiting import wait_for
 
 Kind = Literal["swap", "rename", "truncate", "recreate", "conversion", "restore"]
 KINDS: Final[tuple[Kind, ...]] = get_args(Kind)

@@ -25,7 +25,7 @@ from robustness.model_based.parts import OversizedWrite
 from robustness.model_based.related import related_ids
 from robustness.model_based.transactions import TRANSACTIONS
 from robustness.model_based.writes import Prediction, Write
-from robustness.processes import wait_for
+from tools.waiting import wait_for
 
 _INDEX_POLL_S: Final = 0.25
 """A listing asks every shard about every index, and builds yield to such requests."""

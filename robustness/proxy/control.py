@@ -12,9 +12,10 @@ from typing import Any, Final
 
 import msgspec
 
-from robustness.processes import kill, wait_for
+from robustness.processes import kill
 from robustness.proxy.rules import ANY_SOURCE, Rule
 from robustness.undo import Action, Undo
+from tools.waiting import wait_for
 
 _START_TIMEOUT_S: Final = 15.0
 _ANSWER_TIMEOUT_S: Final = 5.0

@@ -16,11 +16,11 @@ from robustness.cluster import Cluster, Node
 from robustness.faults import Fault, FaultContext, Requirement, blocking
 from robustness.faults.links import BadLinks
 from robustness.faults.registry import all_faults
-from robustness.processes import wait_for
 from robustness.proxy.rules import Rule
 from themis_server.security.master_keys import create_key_file
 from tools import tree
 from tools.cluster.state import ClusterError
+from tools.waiting import wait_for
 
 UPGRADE: Final = "upgrade"
 _HOLD_S: Final = 15.0

@@ -69,7 +69,7 @@ def run(minutes: float, rate_per_s: float, out: Path) -> bool:
     try:
         with tempfile.TemporaryDirectory(prefix="soak-", dir=tree.CACHE) as scratch:
             _run(Path(scratch), rate_per_s, out, report)
-    except (ClusterError, ThemisError, KeyboardInterrupt) as error:
+    except (ClusterError, TimeoutError, ThemisError, KeyboardInterrupt) as error:
         report.verdicts.append(verdict("run", [repr(error)], 1))
     finally:
         report.verdicts.append(curves.check(report.usage, report.duration_s))

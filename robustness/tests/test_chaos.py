@@ -13,8 +13,8 @@ import pytest
 from robustness import network
 from robustness.cluster import Cluster
 from robustness.history import read
-from robustness.processes import wait_for
 from tools.cluster import process, state
+from tools.waiting import wait_for
 
 ROOT = Path(__file__).parents[2]
 

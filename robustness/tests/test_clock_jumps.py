@@ -8,8 +8,8 @@ import httpx
 import pytest
 
 from robustness.faults import FaultContext, clocks
-from server.tests.process import wait_for
 from themis import connect
+from tools.waiting import wait_for
 
 JUMP_S = 14 * 3600  # the largest offset of a time zone, for a hardware clock that keeps local time
 URN = "urn:themis:document:shop:{}:{}".format

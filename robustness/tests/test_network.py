@@ -16,8 +16,8 @@ from robustness import network
 from robustness.cluster import Cluster
 from robustness.network import CLIENTS, Network, NetworkUnavailable
 from robustness.probe import ask
-from robustness.processes import wait_for
 from robustness.undo import Action, Undo
+from tools.waiting import wait_for
 
 _T = TypeVar("_T")
 HOSTS = {f"node-{number}": f"127.78.0.{number}" for number in (1, 2, 3)}

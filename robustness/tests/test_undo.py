@@ -13,8 +13,9 @@ from pathlib import Path
 import pytest
 
 from robustness import network
-from robustness.processes import alive, wait_for
+from robustness.processes import alive
 from robustness.undo import Action, Undo
+from tools.waiting import wait_for
 
 ROOT = Path(__file__).parents[2]
 

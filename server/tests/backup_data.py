@@ -6,11 +6,11 @@ from typing import Any
 
 import httpx
 
-from server.tests.process import wait_for
 from themis_server.backup.encryption import BackupKey
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.security.master_keys import read_key_file
 from tools import node_keys
+from tools.waiting import wait_for
 
 SHOP = "/namespaces/shop"
 ODD = '{ "email" : "odd@example.org", "n":1.0,"big":18446744073709551615, "s":"\\u00fc ü 😀" }'.encode()

@@ -16,8 +16,8 @@ from pymongo import MongoClient
 
 from benchmarks.peers import conda
 from benchmarks.peers.peer import PeerMissingError
-from server.tests.process import wait_for
 from tools import ports
+from tools.waiting import wait_for
 
 _PROGRAMS: Final = Path(__file__).parents[2] / ".cache" / "bench" / "programs"
 _HOST: Final = "127.0.0.1"

@@ -11,19 +11,19 @@ import os
 import signal
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
+
+import psutil
 
 from robustness import processes
 from tools import node_defaults, node_keys, node_memory
+from tools.cluster import process
 
 SERVER = Path(sys.executable).parent / "themis-server"
 _SHARDS = {"shards.count": 8}
 """Several, so that tests cover requests that span shards."""
-_POLL_S = 0.01
-_T = TypeVar("_T")
 
 
 class StartFailed(Exception):
@@ -33,18 +33,6 @@ class StartFailed(Exception):
         super().__init__(f"exit code {code}\n{output}")
         self.code = code
         self.output = output
-
-
-def wait_for(probe: Callable[[], _T], what: str, timeout_s: float = 60.0, every_s: float = _POLL_S) -> _T:
-    """Return the first true value of `probe`; fail when there is none in time."""
-    deadline_s = time.monotonic() + timeout_s
-    while True:
-        value = probe()
-        if value:
-            return value
-        if time.monotonic() >= deadline_s:
-            raise AssertionError(f"waited {timeout_s:g} s for {what}")
-        time.sleep(every_s)
 
 
 class Node:
@@ -83,6 +71,7 @@ class Node:
         self.expected_errors: set[str] = set()
         """Events of level error that the test provokes on purpose."""
         self._from = 0
+        self._launched = process.Standalone("the node", str(log))
         self._process: subprocess.Popen[bytes] | None = None
 
     # Life
@@ -91,22 +80,16 @@ class Node:
         """Start the process, and do not wait for it."""
         assert self._process is None, "the node runs already"
         settings = {"http.port": self.port, "node.data_dir": self.data, "log.format": "json", **self.settings}
-        command = [*self.wrapper, str(self.program), "start"]
+        command = [*self.wrapper, *process.start_command(self.program, settings)]
         if self.config is not None:
             command += ["--config", str(self.config)]
-        for name, value in settings.items():
-            command += [] if value is None else ["--set", f"{name}={_text(value)}"]
         self._from = self.log.stat().st_size if self.log.exists() else 0
-        inherited = {name: value for name, value in os.environ.items() if not name.startswith("THEMIS_")}
         shared = node_memory.environment() | node_defaults.environment(self.program)
-        self._process = self._launch(command, inherited | shared | self.environment)
+        self._process = self._launch(command, process.clean_environment() | shared | self.environment)
         self.starts += 1
 
     def _launch(self, command: list[str], environment: dict[str, str]) -> subprocess.Popen[bytes]:
-        with self.log.open("ab") as output:
-            return subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=environment, start_new_session=True
-            )
+        return process.launch(self._launched, command, environment)
 
     def start(self, timeout_s: float = 60.0) -> Node:
         """Start the process and wait until it is ready; raises `StartFailed` if it ends instead."""
@@ -125,18 +108,13 @@ class Node:
     def wait_ready(self, timeout_s: float = 60.0) -> None:
         """Wait for the line that says that the node takes requests, and take the port from it."""
 
-        def probe() -> dict[str, Any] | None:
-            ended = self.exit_code
-            for event in self.events():
-                if event.get("event") == "node.ready":
-                    return event
-            if ended is not None:
-                self._process = None
-                raise StartFailed(ended, self.output())
-            return None
+        def ready_event() -> dict[str, Any] | None:
+            return next((event for event in self.events() if event.get("event") == "node.ready"), None)
 
-        ready = wait_for(probe, f"the node to be ready; it wrote: {self.output()[-2000:]}", timeout_s)
-        assert ready is not None
+        try:
+            ready = process.wait_started(self._launched, ready_event, timeout_s)
+        except process.ExitedError:
+            raise StartFailed(self.wait(), self.output()) from None
         self.port = int(str(ready["endpoint"]).rsplit(":", 1)[1])
 
     @property
@@ -155,8 +133,7 @@ class Node:
         assert self._process is not None
         pid = self._process.pid
         if self.wrapper and Path(self.wrapper[0]).name == "strace":
-            children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-            return int(children[0])
+            return psutil.Process(pid).children()[0].pid
         return pid
 
     def signal(self, number: int) -> None:
@@ -170,10 +147,8 @@ class Node:
     def kill(self) -> None:
         """End the process as a crash would: nothing is flushed, nobody is told."""
         if self._process is not None:
-            if self._process.poll() is None:
-                os.killpg(self._process.pid, signal.SIGKILL)
-            self._process.wait()
-            self._process = None
+            process.kill(self._launched)
+            self.wait()
 
     def stop(self, timeout_s: float = 30.0) -> int:
         """Ask the node to stop (SIGTERM), wait for it, and return its exit code."""
@@ -222,26 +197,17 @@ class Node:
 
     def rss_mib(self) -> float:
         """Return how much memory the process has resident, in MiB."""
-        return self._mib("VmRSS:")
+        return psutil.Process(self.pid).memory_info().rss / 2**20
 
     def peak_mib(self) -> float:
         """Return the most that it has ever had, in MiB."""
-        return self._mib("VmHWM:")
-
-    def _mib(self, name: str) -> float:
-        (line,) = [line for line in Path(f"/proc/{self.pid}/status").read_text().splitlines() if line.startswith(name)]
+        (line,) = [line for line in Path(f"/proc/{self.pid}/status").read_text().splitlines() if "VmHWM:" in line]
         return int(line.split()[1]) / 1024
 
     def cpu_s(self) -> float:
         """Return how much CPU time the process has used, in seconds."""
-        fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(") ", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
-def _text(value: object) -> str:
-    if isinstance(value, bool):
-        return "true" if value else "false"
-    return str(value)
+        times = psutil.Process(self.pid).cpu_times()
+        return times.user + times.system
 
 
 class Fleet:

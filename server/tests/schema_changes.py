@@ -8,9 +8,9 @@ from typing import Any
 
 import msgspec
 
-from server.tests.process import wait_for
 from themis import NotFound, ThemisClient
 from themis._generated.models import SchemaChange, SchemaChangeRequest
+from tools.waiting import wait_for
 
 ENDS = ("done", "failed", "canceled")
 Rows = Mapping[str, Mapping[str, Any]]

@@ -20,8 +20,8 @@ from botocore.exceptions import BotoCoreError, ClientError
 
 from benchmarks.peers import conda
 from benchmarks.peers.peer import PeerMissingError
-from server.tests.process import wait_for
 from tools import ports
+from tools.waiting import wait_for
 
 BUCKET: Final = "backups"
 SECRET: Final = "secret-of-the-tests"

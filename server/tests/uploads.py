@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from base64 import b64encode
 
-from server.tests.process import wait_for
 from themis import ThemisClient
 from themis._generated.models import FileImport
+from tools.waiting import wait_for
 
 
 def sent(db: ThemisClient, content: bytes, name: str = "file.csv", *, allow_empty: bool | None = None) -> str:

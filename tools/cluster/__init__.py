@@ -1,7 +1,7 @@
 """Runs a cluster of real nodes on this machine, for `./themis cluster`, tests and benchmarks.
 
     state.py     the state file of a cluster: which nodes, where, which processes
-    process.py   one process: spawned, found again, signalled, waited for
+    process.py   one process: spawned, found again, signalled, waited for; also of nodes outside a cluster
     etcd.py      the etcd beside a cluster that keeps its metadata there
     forming.py   certificates, the first node, the others joining it, until every shard has all its replicas
     report.py    the table of `status`

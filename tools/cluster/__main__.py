@@ -30,7 +30,7 @@ def main(arguments: list[str] | None = None) -> int:
     action: Callable[[argparse.Namespace], int] = options.action
     try:
         return action(options)
-    except ClusterError as error:
+    except (ClusterError, TimeoutError) as error:
         print(error, file=sys.stderr)
         return 1
 

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
+from http import HTTPStatus
 from typing import Any, Final
 from unittest.mock import patch
 
 from tools import credentials
 from tools.cluster import process
 from tools.cluster.state import ClusterError, ClusterState, NodeState
+from tools.waiting import wait_for
 
 _USER: Final = "tester"
 _TIMEOUT_S: Final = 30.0
@@ -29,17 +30,17 @@ def enforced(cluster: ClusterState) -> Iterator[None]:
     _change(first, "PUT", "/access/mode", {"mode": "enforced"})
     with patch.dict(os.environ, {credentials.VARIABLE: ""}):
         for node in cluster.nodes:
-            process.wait_for(partial(_refuses, node), f"{node.id} did not enforce access", _TIMEOUT_S)
+            wait_for(partial(_refuses, node), f"{node.id} to enforce access", _TIMEOUT_S)
         os.environ[credentials.VARIABLE] = token
         yield
 
 
 def _refuses(node: NodeState) -> bool:
-    return process.ask(node, "GET", "/namespaces")[0] == http.client.UNAUTHORIZED
+    return process.ask(node, "GET", "/namespaces")[0] == HTTPStatus.UNAUTHORIZED
 
 
 def _change(node: NodeState, method: str, path: str, body: object) -> Any:
     status, response = process.ask(node, method, path, body, _TIMEOUT_S)
-    if status not in (http.client.OK, http.client.CREATED):
+    if status not in (HTTPStatus.OK, HTTPStatus.CREATED):
         raise ClusterError(f"{node.id} answered {method} {path} with {status}: {response.decode(errors='replace')}")
     return json.loads(response)

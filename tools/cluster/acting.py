@@ -8,13 +8,14 @@ settle                             all nodes run, every shard has a leader and a
 
 from __future__ import annotations
 
-import http.client
 import signal
 from collections.abc import Sequence
+from http import HTTPStatus
 from typing import Any
 
 from tools.cluster import forming, process
 from tools.cluster.state import ClusterError, ClusterState, NodeState
+from tools.waiting import wait_for
 
 _SIGNALS = {
     "kill": signal.SIGKILL,
@@ -72,10 +73,10 @@ def _lead(cluster: ClusterState, shard: str, node_id: str) -> None:
         nonlocal why
         try:
             status, body = process.ask(asked, "POST", path, {"target": node_id}, timeout_s=_TRANSFER_S)
-        except (OSError, http.client.HTTPException) as error:
+        except ConnectionError as error:
             why = str(error)
             return False
         why = body.decode(errors="replace")
-        return status == http.client.OK
+        return status == HTTPStatus.OK
 
-    process.wait_for(led, f"{node_id} did not become the leader of {shard}", _TRANSFER_S, lambda: why)
+    wait_for(led, f"{node_id} to lead {shard}", _TRANSFER_S, process.POLL_S, details=lambda: why)

@@ -6,7 +6,6 @@ Uses the etcd on the PATH; nothing is downloaded.
 from __future__ import annotations
 
 import contextlib
-import http.client
 import shutil
 import ssl
 from collections.abc import Sequence
@@ -26,7 +25,6 @@ _AUTHORITY: Final = "etcd"
 _CLIENT: Final = "themis"
 """The common name of the nodes' client certificate, which etcd uses as the user name."""
 _ANSWER_TIMEOUT_S: Final = 2.0
-_START_TIMEOUT_S: Final = 60.0
 
 
 def plan(directory: Path, count: int, hosts: Sequence[str], base_port: int) -> list[EtcdState]:
@@ -101,7 +99,7 @@ def spawn(member: EtcdState, members: Sequence[EtcdState]) -> None:
     command += ["--cert-file", cert, "--key-file", key, "--client-cert-auth", "--trusted-ca-file", ca]
     command += ["--peer-cert-file", cert, "--peer-key-file", key]
     command += ["--peer-client-cert-auth", "--peer-trusted-ca-file", ca]
-    process.launch(member, command, {})
+    process.launch(member, command)
 
 
 def start(members: Sequence[EtcdState]) -> list[EtcdState]:
@@ -116,13 +114,7 @@ def start(members: Sequence[EtcdState]) -> list[EtcdState]:
 
 def wait_ready(member: EtcdState) -> None:
     """Wait until a member serves, which takes a majority of them; raises `ClusterError`."""
-
-    def ready() -> bool:
-        if not process.alive(member):
-            raise ClusterError(process.failure(member))
-        return healthy(member)
-
-    process.wait_for(ready, f"{member.id} was not ready", _START_TIMEOUT_S, lambda: f"its log is {member.log}")
+    process.wait_started(member, lambda: healthy(member))
 
 
 def healthy(member: EtcdState) -> bool:
@@ -130,11 +122,9 @@ def healthy(member: EtcdState) -> bool:
     certs = Path(member.certs)
     context = ssl.create_default_context(cafile=str(certs / "ca.pem"))
     context.load_cert_chain(certs / f"{_CLIENT}.pem", certs / f"{_CLIENT}-key.pem")
-    host, _, port = member.client.rpartition(":")
-    connection = http.client.HTTPSConnection(host, int(port), timeout=_ANSWER_TIMEOUT_S, context=context)
-    with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
-        connection.request("GET", "/health")
-        return b'"true"' in connection.getresponse().read()
+    with contextlib.suppress(ConnectionError):
+        url = f"https://{member.client}/health"
+        return b'"true"' in process.request("GET", url, timeout_s=_ANSWER_TIMEOUT_S, tls=context)[1]
     return False
 
 

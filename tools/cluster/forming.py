@@ -5,21 +5,21 @@ The first node bootstraps a single-node cluster and the others join with a token
 
 from __future__ import annotations
 
-import http.client
 import json
 import shutil
-import signal
 import socket
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from http import HTTPStatus
 from pathlib import Path
 from typing import Literal
 
 from themis_server.security import certificates
 from tools import node_keys, node_memory
 from tools.cluster import etcd, process
-from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, NodeState, Program, load
+from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, NodeState, load
+from tools.waiting import wait_for
 
 _SETTLED_TIMEOUT_S = 120.0
 PEER_OFFSET = 1000
@@ -86,7 +86,8 @@ def form(plan: Plan, say: Callable[[str], None]) -> ClusterState:
         say: Receives progress messages.
 
     Raises:
-        ClusterError: A port is taken, a node does not start, or the cluster does not settle.
+        ClusterError: A port is taken, or a node does not start.
+        TimeoutError: The cluster does not settle.
     """
     _require_new(plan.directory)
     members = _etcd(plan)
@@ -175,7 +176,7 @@ def wait_whole(state: ClusterState, timeout_s: float = _SETTLED_TIMEOUT_S) -> No
                 return False
         return True
 
-    process.wait_for(whole, "the cluster was not fully replicated", timeout_s, lambda: why)
+    wait_for(whole, "the cluster to be fully replicated", timeout_s, process.POLL_S, details=lambda: why)
 
 
 def _lacking(node: NodeState, state: ClusterState) -> str:
@@ -325,9 +326,9 @@ def join_token(node: NodeState) -> str:
     """Create a join token."""
     try:
         status, body = process.ask(node, "POST", "/api/admin/join-tokens", {"ttl_s": _TOKEN_TTL_S})
-    except (OSError, http.client.HTTPException) as error:
+    except ConnectionError as error:
         raise ClusterError(f"{node.id} could not create a join token: {error}") from error
-    if status != http.client.CREATED:
+    if status != HTTPStatus.CREATED:
         raise ClusterError(f"{node.id} could not create a join token: {body.decode(errors='replace')}")
     token: str = json.loads(body)["token"]
     return token
@@ -363,28 +364,14 @@ def delete(state: ClusterState) -> None:
 
 def stop_all(cluster: ClusterState) -> None:
     """Stop all nodes in parallel, then etcd. Kill any process that does not stop in time."""
-    _stop(cluster.nodes)
-    _stop(cluster.etcd)
+    process.stop(*cluster.nodes)
+    process.stop(*cluster.etcd)
     cluster.save()
-
-
-def _stop(programs: Sequence[Program]) -> None:
-    running = [program for program in programs if process.alive(program)]
-    for program in running:
-        if process.paused(program):
-            process.send(program, signal.SIGCONT)
-        process.send(program, signal.SIGTERM)
-    for program in running:
-        if not process.wait_gone(program):
-            process.send(program, signal.SIGKILL)
-            process.wait_gone(program)
 
 
 def end_all(cluster: ClusterState) -> None:
     """Kill every process, as a machine crash would."""
     running = [program for program in cluster.programs if process.alive(program)]
-    for program in running:
-        process.send(program, signal.SIGKILL)
-        process.wait_gone(program)
+    process.kill(*running)
     if running:
         cluster.save()

@@ -20,9 +20,9 @@ from types import FrameType
 from themis import AsyncThemisClient
 from themis.errors import ThemisError
 from tools import tree
-from tools.cluster import forming, state
+from tools.cluster import forming, process, state
 from tools.cluster.state import ClusterError
-from tools.demo import NAMESPACE, address, load, node, queries, report, saved
+from tools.demo import NAMESPACE, address, load, preflight, queries, report, saved
 from tools.demo.dataset import DatasetError
 from tools.demo.entities import AIRPORTS, TABLES, EdgeEndpoints, airport_codes
 from tools.progress import seconds
@@ -52,7 +52,9 @@ def main(arguments: list[str] | None = None) -> int:
         if options.nodes == 1:
             return _run(options.data, options.port, fill, once=options.once, opens=options.open)
         return _run_cluster(options.data, options.port, options.nodes, fill, once=options.once, opens=options.open)
-    except (node.NodeError, ClusterError, load.LoadError, DatasetError) as error:
+    except process.ExitedError as error:
+        print(f"\n{error}\nTo use another directory or port: ./themis demo --data DIR --port N", file=sys.stderr)
+    except (preflight.PreflightError, ClusterError, TimeoutError, load.LoadError, DatasetError) as error:
         print(f"\n{error}", file=sys.stderr)
     except ThemisError as error:
         print(f"\n{load.explain(error, options.data)}", file=sys.stderr)
@@ -66,18 +68,21 @@ def main(arguments: list[str] | None = None) -> int:
 
 def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
-    with node.running(data, port) as process:
+    preflight.require_port(port)
+    preflight.require_space(data)
+    log = tree.LOGS / "demo-node.log"
+    with process.running_node(data, port, log) as server:
         print(f"A node with one replica of each shard is ready after {seconds(time.monotonic() - begun)}.", flush=True)
-        endpoints = [f"http://{node.HOST}:{port}"]
+        endpoints = [f"http://{process.HOST}:{port}"]
         asyncio.run(fill(endpoints))
         if once:
             print("\nStopping the node (--once) ...", flush=True)
         else:
             with address.noted(endpoints):
                 _invite(endpoints, data, opens=opens)
-                _wait(process)
-    if process.returncode != 0:
-        print(f"The server exited with status {process.returncode}; its log is {node.log_file()}", file=sys.stderr)
+                _wait(server)
+    if server.returncode != 0:
+        print(f"The server exited with status {server.returncode}; its log is {log}", file=sys.stderr)
         return 1
     print("The node is stopped.")
     return 0
@@ -148,13 +153,12 @@ def _hang_up(number: int, _frame: FrameType | None) -> None:
     raise KeyboardInterrupt
 
 
-def _wait(process: subprocess.Popen[bytes]) -> None:
-    """Wait until the server ends, or Ctrl-C stops it."""
+def _wait(server: subprocess.Popen[bytes]) -> None:
+    """Wait until the server ends, or until Ctrl-C."""
     try:
-        process.wait()
+        server.wait()
     except KeyboardInterrupt:
         print("\nStopping the node ...", flush=True)
-        node.stop(process)
 
 
 if __name__ == "__main__":

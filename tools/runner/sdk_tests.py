@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from tools import matrices, scratch_node, tree
-from tools.demo.node import NodeError
+from tools.cluster.state import ClusterError
 from tools.progress import seconds
 from tools.runner import sdk_suites
 from tools.runner.sdk_suites import Check
@@ -58,7 +58,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         checks = [check for check in checks if not check.is_full_only]
     try:
         outcomes = run(suite, checks)
-    except NodeError as error:
+    except (ClusterError, TimeoutError) as error:
         print(error, file=sys.stderr)
         return 1
     collect(suite, outcomes, tree.REPORTS)
@@ -69,7 +69,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def run(suite: str, checks: Sequence[Check]) -> list[Outcome]:
-    """Run the checks in order, sharing one node among those that need it; raises `NodeError`."""
+    """Run the checks in order, sharing one node among those that need it; raises `ClusterError`."""
     with contextlib.ExitStack() as stack:
         endpoint = stack.enter_context(scratch_node.running(suite)) if any(c.needs_node for c in checks) else ""
         return [_make(check, endpoint) for check in checks]

@@ -25,7 +25,7 @@ def sleepers(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let nodes be processes that do nothing, and are whole at once."""
 
     def spawn(node: NodeState) -> None:
-        process.launch(node, [sys.executable, "-c", "import time; time.sleep(600)"], {})
+        process.launch(node, [sys.executable, "-c", "import time; time.sleep(600)"])
 
     monkeypatch.setattr(process, "spawn", spawn)
     monkeypatch.setattr(process, "wait_ready", lambda _node: None)

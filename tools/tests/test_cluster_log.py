@@ -31,10 +31,10 @@ def test_a_process_begins_on_a_line_of_its_own_behind_half_a_line(tmp_path: Path
     file = tmp_path / "node.log"
     file.write_bytes(_line(mmap.PAGESIZE - 10) + _line(100)[:10])
     program = _Program(log=str(file))
-    process.launch(program, [sys.executable, "-c", """print('{"event": "next"}')"""], {})
+    process.launch(program, [sys.executable, "-c", """print('{"event": "next"}')"""])
     assert process.wait_gone(program)
     assert [event["event"][:4] for event in log.events(file)] == ["xxxx", "next"]
-    process.launch(program, [sys.executable, "-c", """print('{"event": "last"}')"""], {})
+    process.launch(program, [sys.executable, "-c", """print('{"event": "last"}')"""])
     assert process.wait_gone(program)
     assert file.read_bytes().endswith(b'{"event": "next"}\n{"event": "last"}\n')
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tools import conformance, matrices, scratch_cluster, scratch_node, tree
-from tools.demo.node import NodeError
+from tools.cluster.state import ClusterError
 from tools.sdks import SDKS
 
 RUNNER = """#!{python}
@@ -126,7 +126,7 @@ def test_a_node_that_does_not_start_is_told(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     def refuse(_purpose: str) -> contextlib.AbstractContextManager[str]:
-        raise NodeError("the disk is full")
+        raise ClusterError("the disk is full")
 
     monkeypatch.setattr(scratch_node, "running", refuse)
 

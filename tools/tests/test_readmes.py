@@ -18,7 +18,7 @@ import pytest
 
 from tools import ports, sdks, tree
 from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
-from tools.demo import node
+from tools.cluster import process
 
 _DOCUMENTED = "http://127.0.0.1:8080"
 _BLOCK = re.compile(r"^```(javascript|java)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -67,8 +67,8 @@ def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A node on an empty directory."""
     folder = tmp_path_factory.mktemp("node")
     port = ports.single()
-    with node.running(folder / "data", port, folder / "log"):
-        yield f"http://{node.HOST}:{port}"
+    with process.running_node(folder / "data", port, folder / "log"):
+        yield f"http://{process.HOST}:{port}"
 
 
 @pytest.fixture(scope="module")

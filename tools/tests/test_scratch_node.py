@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tools import scratch_node, tree
-from tools.demo import node
+from tools.cluster import process
 
 
 @pytest.fixture
@@ -27,7 +27,7 @@ def started(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path,
 
     monkeypatch.setattr(tree, "CACHE", tmp_path / "cache")
     monkeypatch.setattr(tree, "LOGS", tmp_path / "log")
-    monkeypatch.setattr(node, "running", running)
+    monkeypatch.setattr(process, "running_node", running)
     return nodes
 
 

@@ -3,14 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import signal
-import subprocess
-import sys
 import threading
-import time
 from collections.abc import AsyncIterator, Callable, Iterator
 from inspect import isawaitable
-from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
@@ -18,7 +13,8 @@ import pytest
 
 from clients.python.tests.scripted_server import ScriptedServer
 from themis import AsyncThemisClient, ThemisClient
-from tools import node_keys, ports
+from tools import ports
+from tools.cluster.process import running_node
 
 Connect = Callable[..., Any]
 
@@ -139,22 +135,8 @@ def endpoint(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """A node on an empty directory."""
     data = tmp_path_factory.mktemp("node")
     port = ports.single()
-    command = [sys.executable, "-m", "themis_server.cli", "start", "--data", str(data / "d"), "--port", str(port)]
-    program = Path(sys.executable).with_name("themis-server")
-    command[:3] = [str(program)] if program.exists() else command[:3]
-    command += ["--set", "shards.count=8", *node_keys.default_flags()]
-    with (data / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as node:
-        url = f"http://127.0.0.1:{port}"
-        try:
-            with ThemisClient([url]) as client:
-                deadline = time.monotonic() + 30
-                while not client.health(timeout=1):
-                    assert node.poll() is None, (data / "log").read_text()
-                    assert time.monotonic() < deadline, "the node did not become ready"
-            yield url
-        finally:  # or a failed start would wait for the node forever
-            node.send_signal(signal.SIGTERM)
-        node.wait(30)
+    with running_node(data / "d", port, data / "log", settings={"shards.count": 8}):
+        yield f"http://127.0.0.1:{port}"
 
 
 @pytest.fixture

@@ -23,6 +23,7 @@ from server.tests.process import SERVER
 from tools import node_keys, ports, previous
 from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
+from tools.waiting import wait_for
 
 ADMIN = Path(sys.executable).parent / "themis-admin"
 # Faults are what these tests make, so these are no surprise in a log.
@@ -273,8 +274,5 @@ def load(cluster: Cluster, through: list[NodeState], *, writers: int = 4) -> Ite
 
 
 def until(probe: Callable[[], object], what: str, timeout_s: float = 30.0) -> None:
-    """Wait until `probe` returns something true."""
-    deadline_s = time.monotonic() + timeout_s
-    while not probe():
-        assert time.monotonic() < deadline_s, f"waited {timeout_s:g} s for {what}"
-        time.sleep(0.05)
+    """`wait_for`, with pauses that suit probes that send requests."""
+    wait_for(probe, what, timeout_s, every_s=0.05)

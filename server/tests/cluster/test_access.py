@@ -11,9 +11,9 @@ from server.tests.access_client import REVOCATIONS, Caller, enforce, outcome, ur
 from server.tests.cluster.harness import Cluster, client, join_token, newcomer
 from server.tests.integration.access.tenants import SETTINGS, Tenants
 from server.tests.integration.access.walk import TABLE, Walk
-from server.tests.process import wait_for
 from tools.cluster import process
 from tools.matrices import is_sampled
+from tools.waiting import wait_for
 
 _CARRY_THE_CALLER = ("queryAql", "queryNext", "queryClose", "queryStop", "getImport")
 

@@ -13,9 +13,10 @@ import pytest
 
 from server.tests import backup_data
 from server.tests.cluster.harness import Cluster, client
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis import ThemisClient, ThemisError
 from themis_server.cli.admin import main
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("backup_key")
 

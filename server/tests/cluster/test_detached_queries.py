@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from server.tests.cluster.harness import Cluster, client
-from server.tests.process import wait_for
 from tools.cluster import process
+from tools.waiting import wait_for
 
 
 @pytest.mark.slow

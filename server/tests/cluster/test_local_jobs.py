@@ -9,13 +9,13 @@ from server.tests import seaweed
 from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.test_repair import DOCUMENTS, read_all
 from server.tests.encryption import need_extension
-from server.tests.process import wait_for
 from server.tests.unit.repair.tables import damage
 from server.tests.uploads import ended, sent
 from themis import NotFound, ThemisClient
 from themis_server.cli.admin import backup, main
 from themis_server.security.master_keys import create_key_file
 from tools import previous
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.timeout(900)
 

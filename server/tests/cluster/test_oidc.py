@@ -7,7 +7,7 @@ from pathlib import Path
 from server.tests.access_client import Caller, enforce, outcome, urn
 from server.tests.cluster.harness import Cluster, client
 from server.tests.oidc.provider import Provider
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 
 def test_a_token_holds_on_every_node_until_its_key_is_withdrawn(tmp_path: Path) -> None:

@@ -10,10 +10,11 @@ from pathlib import Path
 import pytest
 
 from server.tests.cluster.test_seeds import admin, get
-from server.tests.process import SERVER, Fleet, Node, wait_for
+from server.tests.process import SERVER, Fleet, Node
 from themis import ThemisClient
 from themis_server.storage.directory import is_in_use
 from tools import ports
+from tools.waiting import wait_for
 
 SECOND = "node-1.process-2"
 

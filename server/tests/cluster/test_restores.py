@@ -10,9 +10,10 @@ import pytest
 
 from server.tests import backup_data
 from server.tests.cluster.harness import Cluster
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis import ThemisClient
 from themis_server.cli.admin import main
+from tools.waiting import wait_for
 
 pytestmark = [pytest.mark.usefixtures("backup_key"), pytest.mark.slow]
 

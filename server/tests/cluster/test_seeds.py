@@ -10,10 +10,11 @@ from pathlib import Path
 import httpx
 
 from server.tests.cluster.harness import ADMIN
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis import ThemisClient
 from themis_server.storage.directory import DataDirectory
 from tools import ports
+from tools.waiting import wait_for
 
 
 def admin(node: Node, *arguments: str) -> subprocess.CompletedProcess[str]:

@@ -10,8 +10,8 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.test_resharding import key_counts, run
-from server.tests.process import wait_for
 from themis import EdgeDefinition, ThemisClient, ThemisError
+from tools.waiting import wait_for
 
 PEOPLE = {
     f"p{n}": {

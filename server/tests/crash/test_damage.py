@@ -10,11 +10,12 @@ import pytest
 
 from server.tests.crash_images import crash_image
 from server.tests.encryption import contents
-from server.tests.process import Fleet, Node, StartFailed, wait_for
+from server.tests.process import Fleet, Node, StartFailed
 from server.tests.rawhttp import exchange, request
 from themis_server.security.encrypted_files import HEADER_BYTES
 from tools import node_keys
 from tools.matrices import sample
+from tools.waiting import wait_for
 
 _PREFIX = "urn:themis:document:damage:things:00000000-0000-4000-8000-"
 

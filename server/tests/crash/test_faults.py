@@ -19,8 +19,9 @@ import pytest
 from server.tests.conformance import check_problem
 from server.tests.crash.ledger import check
 from server.tests.crash.load import Load, read_all
-from server.tests.process import Fleet, Node, StartFailed, wait_for
+from server.tests.process import Fleet, Node, StartFailed
 from server.tests.rawhttp import Closed, Reply, exchange, request
+from tools.waiting import wait_for
 
 MIB = 1 << 20
 _PREFIX = "urn:themis:document:faults:things:00000000-0000-4000-8000-"

@@ -14,11 +14,12 @@ from typing import Any
 import pytest
 
 from server.tests.encryption import files_below, need_extension
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis import ThemisClient, ThemisError
 from themis_server.cli import admin
 from themis_server.security.encrypted_files import data_key_number
 from themis_server.security.master_keys import create_key_file
+from tools.waiting import wait_for
 
 DOCUMENTS = 2000
 WRITERS = 3

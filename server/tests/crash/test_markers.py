@@ -29,7 +29,7 @@ import zstandard
 from server.tests.encryption import files_below, need_extension
 from server.tests.integration.queries.asking import children
 from server.tests.integration.test_first_start import exposed
-from server.tests.process import SERVER, Fleet, Node, wait_for
+from server.tests.process import SERVER, Fleet, Node
 from server.tests.uploads import ended, sent
 from themis import Conflict, ThemisClient, TlsOptions
 from themis_server.indexes.fulltext.terms import TermDictionary
@@ -37,6 +37,7 @@ from themis_server.security.certificates import issue_node, load_ca
 from themis_server.security.master_keys import create_key_file
 from themis_server.security.private_files import write_private
 from tools import node_keys, ports
+from tools.waiting import wait_for
 
 STORED = {"raft", "data", "snapshots", "backup"}
 EXPECTED = {

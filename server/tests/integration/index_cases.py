@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from server.tests.integration.cases import Call, Case, Stage, call, name, reused, urn
-from server.tests.process import wait_for
 from themis_server.metadata.indexes import INDEXES_MAX
+from tools.waiting import wait_for
 
 _AT: Mapping[str, str] = {"namespace": "spec", "collection": "docs"}
 

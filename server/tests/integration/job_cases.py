@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from server.tests.integration.backup_cases import BYTES, CHUNK, plan
 from server.tests.integration.cases import Call, Case, Stage, call, name
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 JOB_CONTROLS = ("pauseJob", "resumeJob", "cancelJob")
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from server.tests.integration.cases import Call, Case, Stage, call, name
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 
 def ask(query: str, **request: object) -> Call:

@@ -14,10 +14,11 @@ import httpx
 import pytest
 
 from server.tests.access_client import REVOCATIONS, Caller, enforce, outcome, urn
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, request
 from themis_server._generated.operations import OPERATIONS
 from themis_server.cli.admin import main as themis_admin
+from tools.waiting import wait_for
 
 PASSWORD = "correct horse battery"
 SHOP = "/namespaces/shop/collections/docs"

@@ -11,10 +11,11 @@ from pathlib import Path
 import pytest
 
 from server.tests.conformance import SpecClient
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from server.tests.uploads import ended, sent
 from themis import ThemisClient
 from themis_server.cli.admin import main
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("backup_key")
 

@@ -12,9 +12,10 @@ from typing import Any
 import pytest
 
 from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, contents, ended, start
 from themis import ThemisClient, ThemisError
+from tools.waiting import wait_for
 
 _numbers = itertools.count()
 BY_CODE = {"name": "code", "fields": ["code"], "unique": True}

@@ -18,7 +18,7 @@ from msgspec.structs import replace
 
 from server.tests import seaweed
 from server.tests.backup_data import ODD, SHOP, change, dump, fill, put, repository_at, schedule_at, send
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.unit.backup.transfer import store
 from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.definitions import Definitions
@@ -28,6 +28,7 @@ from themis_server.cli.admin import main
 from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord, Uniqueness
 from themis_server.security.master_keys import create_key_file
 from tools.tree import ROOT
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("backup_key")
 

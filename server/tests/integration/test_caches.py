@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.process import Fleet, StartFailed, wait_for
+from server.tests.process import Fleet, StartFailed
 from server.tests.rawhttp import exchange, request
+from tools.waiting import wait_for
 
 
 def _path(number, collection="things"):

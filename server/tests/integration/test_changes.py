@@ -11,10 +11,11 @@ import pytest
 
 from server.tests.conformance import SpecClient, check_problem, check_reply, operations, violations
 from server.tests.integration.cases import name
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, exchange, request
 from themis import ThemisClient
 from themis_server.api.handlers.changes import STREAMS_MAX
+from tools.waiting import wait_for
 
 
 @pytest.fixture(scope="module")

@@ -21,11 +21,12 @@ from typing import Any
 import pytest
 import yaml
 
-from server.tests.process import SERVER, wait_for
+from server.tests.process import SERVER
 from themis_server.config import Limits
 from themis_server.portability import interface_addresses
 from themis_server.storage.directory import read_identity
 from tools import ports
+from tools.waiting import wait_for
 
 DEPLOY = Path(__file__).parents[3] / "deploy"
 HOME = "/var/lib/themis"

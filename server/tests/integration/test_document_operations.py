@@ -9,8 +9,9 @@ import pytest
 
 from server.tests.conformance import SpecClient
 from server.tests.integration.cases import name
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis import ForeignKeyDefinition, ThemisClient
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.slow
 

@@ -15,10 +15,11 @@ import pytest
 from server.tests.backup_data import dump, fill
 from server.tests.encryption import files_below, files_with, need_extension
 from server.tests.integration.test_backups import Admin, admin
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis_server.backup.repository import open_repository
 from themis_server.security.master_keys import create_key_file, read_key_file
 from tools import node_keys
+from tools.waiting import wait_for
 
 __all__ = ["admin"]
 

@@ -11,12 +11,13 @@ import httpx
 import pytest
 
 from server.tests.conformance import SpecClient
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, exchange, request
 from server.tests.uploads import ended, sent
 from themis import NotFound, QueryError, ThemisClient, TooManyRequests
 from themis._generated.models import ExportFormat
 from themis_cli.files.writers import WRITERS, WriteOptions
+from tools.waiting import wait_for
 
 ENDLESS = "FOR i IN 1..1000000000 RETURN {i, text: REPEAT('x', 1000)}"
 FORMATS = pytest.mark.parametrize("form", ["json", "ndjson", "csv"])

@@ -22,11 +22,12 @@ import httpx
 import pytest
 
 from server.tests.access_client import Caller, outcome, urn
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis_server.cli import main as themis_server
 from themis_server.cli.admin import main as themis_admin
 from themis_server.security.certificates import issue_node, make_ca
 from tools import ports
+from tools.waiting import wait_for
 
 PASSWORD = "correct horse battery"
 ENTITY = f"/entity/{urn('shop')}"

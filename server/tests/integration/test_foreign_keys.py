@@ -7,7 +7,8 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 
 @pytest.fixture(scope="module")

@@ -16,8 +16,9 @@ from typing import Any
 import pytest
 
 from server.tests.conformance import SpecClient
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from tools import dashboards, ports
+from tools.waiting import wait_for
 
 NOW_S = int(time.time())
 TIMES = [1000 * (NOW_S - 15 * at) for at in range(120, -1, -1)]

@@ -8,7 +8,8 @@ import httpx
 import pytest
 
 from server.tests.access_client import Caller, urn
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.core
 

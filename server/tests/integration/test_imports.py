@@ -15,10 +15,11 @@ import pytest
 
 from server.tests.conformance import SpecClient
 from server.tests.integration.certificates import Authority
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.uploads import ended, sent
 from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient, TlsOptions
 from themis_cli.files.writers import WRITERS, WriteOptions
+from tools.waiting import wait_for
 
 PEOPLE = "Staff\n\nzip;name;born;price\n01067;Jürgen;31.12.1990;1.234,50\n10115;Ann;01.02.1991;7\n80331;;15.07.2001;2\n"
 ENDLESS = gzip.compress(b'{"n":1}\n' * 100_000) * 1000

@@ -11,12 +11,13 @@ import httpx
 import pytest
 
 from server.tests.encryption import need_extension
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.unit.repair.tables import flip
 from server.tests.uploads import sent
 from themis import ThemisClient
 from themis_server.cli.admin import backup, main
 from themis_server.security.master_keys import create_key_file
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.usefixtures("backup_key")
 

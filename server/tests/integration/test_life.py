@@ -14,8 +14,9 @@ import pytest
 
 from server.tests.cluster.harness import ADMIN
 from server.tests.conformance import check_problem
-from server.tests.process import Fleet, Node, StartFailed, wait_for
+from server.tests.process import Fleet, Node, StartFailed
 from server.tests.rawhttp import Closed, RawConnection, Reply, exchange, request
+from tools.waiting import wait_for
 
 _PATIENT = {"limits.drain_timeout_s": 3600, "limits.idle_timeout_s": 3600}
 """A node that waited for these time-outs would not stop within the test."""

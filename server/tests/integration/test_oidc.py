@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from server.tests.access_client import Caller, enforce, outcome, urn
 from server.tests.integration.cases import OIDC_LOGIN
 from server.tests.oidc.provider import Provider
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis import ThemisClient
 from themis_server.admin import oidc_logins, oidc_provider
 from themis_server.admin.oidc_provider import FETCH_PAUSE_S, OidcProvider
@@ -27,6 +27,7 @@ from themis_server.config.oidc_checks import check_oidc
 from themis_server.config.oidc_sections import Oidc
 from themis_server.security.rights import Grant
 from themis_server.security.tokens import TokenRefused
+from tools.waiting import wait_for
 
 DOCUMENT = f"/entity/{urn('shop')}"
 

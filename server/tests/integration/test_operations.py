@@ -34,8 +34,9 @@ from server.tests.integration.schema_cases import SCHEMA_CASES
 from server.tests.integration.schema_change_cases import LOAD, SCHEMA_CHANGE_CASES, load_entities, loading
 from server.tests.integration.series_cases import SERIES_CASES, new_rule
 from server.tests.integration.transaction_cases import TRANSACTION_CASES
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, Reply, exchange, request
+from tools.waiting import wait_for
 
 CASES = [
     *cases.CASES,

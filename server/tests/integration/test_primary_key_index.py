@@ -14,11 +14,12 @@ from msgspec.structs import replace
 
 from clients.python.tests.databases.key_questions import TABLES, declare_tables, excess_reads
 from clients.python.tests.schema.project import Project
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, commit, ended, fill, load, start
 from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient
 from themis_server.cli.admin import main
 from themis_server.metadata.indexes import INDEXES_MAX
+from tools.waiting import wait_for
 
 _numbers = itertools.count()
 _ROWS = {str(n): {"id": n, "twin": n, "tags": []} for n in range(200)}

@@ -7,8 +7,9 @@ import random
 
 from server.tests.conformance import SpecClient
 from server.tests.integration.cases import urn
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from server.tests.rawhttp import exchange, request
+from tools.waiting import wait_for
 
 FAST = {"mode": "fast"}
 

@@ -9,13 +9,14 @@ from pathlib import Path
 import pytest
 
 from clients.python.tests.schema.project import Project
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, commit, contents, ended, fill, load, rows_of, start, table
 from server.tests.uploads import ended as import_ended
 from server.tests.uploads import sent
 from themis import RetryPolicy, ThemisClient, ThemisError
 from themis_cli.files.pieces import load_entities
 from themis_server.cli.admin import main
+from tools.waiting import wait_for
 
 _numbers = itertools.count()
 

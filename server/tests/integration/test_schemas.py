@@ -8,8 +8,9 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from server.tests.rawhttp import Reply
+from tools.waiting import wait_for
 
 PRODUCT = {
     "type": "object",

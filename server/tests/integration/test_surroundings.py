@@ -12,9 +12,10 @@ from pathlib import Path
 import pytest
 
 from server.tests.integration.certificates import Authority
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import Closed, RawConnection, exchange, request
 from tools import ports
+from tools.waiting import wait_for
 
 _URN = "/entity/urn:themis:document:life:things:00000000-0000-4000-8000-"
 _PIPE_BYTES = 4096

@@ -11,10 +11,11 @@ from pathlib import Path
 import pytest
 
 from server.tests.integration.certificates import Authority
-from server.tests.process import Fleet, Node, StartFailed, wait_for
+from server.tests.process import Fleet, Node, StartFailed
 from server.tests.rawhttp import Closed, RawConnection, exchange, request
 from themis_server.cli.admin import main as admin
 from themis_server.security.certificates import issue_client, issue_node, make_ca
+from tools.waiting import wait_for
 
 
 def _client(authority: Authority, pair: tuple[Path, Path] | None = None) -> ssl.SSLContext:

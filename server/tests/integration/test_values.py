@@ -11,8 +11,9 @@ from uuid import UUID, uuid5
 import pytest
 from msgspec import Raw
 
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis import ForeignKeyDefinition, ForeignKeyViolation, SchemaViolation, ThemisClient
+from tools.waiting import wait_for
 
 AMOUNT = "7.000000000000000321000"
 _NULLABLE = {"type": ["string", "null"]}

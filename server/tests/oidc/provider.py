@@ -18,8 +18,8 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
 from server.tests.integration.certificates import Authority
-from server.tests.process import wait_for
 from tools import bootstrap, ports, sdks, steps
+from tools.waiting import wait_for
 
 REDIRECT_URI: Final = "http://127.0.0.1/console/"
 _FOLDER: Final = Path(__file__).parent

@@ -1,8 +1,8 @@
 """Three real nodes survive the loss of a leader. The part `failover` checks how long that takes."""
 
 from server.tests.cluster.harness import Cluster
-from server.tests.process import wait_for
 from themis import RetryBudget, RetryPolicy, ThemisClient
+from tools.waiting import wait_for
 
 
 def test_no_write_is_lost_when_two_nodes_die_in_turn(tmp_path):

@@ -3,24 +3,24 @@
 from __future__ import annotations
 
 import contextlib
-import http.client
 import json
 import re
 import shlex
 import signal
 import subprocess
-import time
-import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import httpx
 import pytest
 
 from tools import ports, tree
-from tools.demo import NAMESPACE, node
+from tools.cluster.process import HOST, request, running_node
+from tools.demo import NAMESPACE
 from tools.demo.entities import TABLES, uuid5
 from tools.demo.tests import aql_page
+from tools.waiting import wait_for
 
 _DEADLINE_S = 280.0
 pytestmark = pytest.mark.timeout(300)
@@ -35,12 +35,8 @@ def run(data: Path, *flags: str, port: int | None = None) -> subprocess.Complete
     return subprocess.run(line, cwd=tree.ROOT, capture_output=True, text=True, timeout=_DEADLINE_S, check=False)
 
 
-def wait_for(condition: Callable[[], bool]) -> None:
-    """Wait until something is so, and not longer than the deadline."""
-    deadline = time.monotonic() + _DEADLINE_S
-    while not condition():
-        assert time.monotonic() < deadline, "it did not become so in time"
-        time.sleep(0.02)
+def get(port: int, path: str) -> tuple[int, bytes]:
+    return request("GET", f"http://{HOST}:{port}{path}")
 
 
 @contextlib.contextmanager
@@ -101,17 +97,19 @@ def test_a_second_run_changes_nothing(loaded: Demo) -> None:
 def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
     port, output = ports.single(), tmp_path / "output"
     with demo_running(loaded.data, port, output) as process:
-        wait_for(lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None)
+        wait_for(
+            lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None,
+            "the demo's invitation",
+            _DEADLINE_S,
+        )
         said = output.read_text(encoding="utf-8")
         assert process.poll() is None, said
 
         (url,) = [shlex.split(line)[-1] for line in said.splitlines() if line.strip().startswith("curl ")]
-        with urllib.request.urlopen(url) as answer:
-            assert answer.status == 200
+        assert request("GET", url)[0] == 200
         (link,) = re.findall(r"^Console: (.*)$", said, re.MULTILINE)
-        with urllib.request.urlopen(link) as answer:
-            assert b"<title>ThemisDB</title>" in answer.read()
-        assert json.loads(node.ask(port, "/api/admin/status")[1])["shards"]["degraded"] == 0
+        assert b"<title>ThemisDB</title>" in httpx.get(link, follow_redirects=True).raise_for_status().content
+        assert json.loads(get(port, "/api/admin/status")[1])["shards"]["degraded"] == 0
         python = "\n".join(line.partition(">>> ")[2] for line in said.splitlines() if ">>> " in line)
         shown = subprocess.run([str(tree.PYTHON), "-c", _printing_the_last(python)], capture_output=True, text=True)
         assert shown.stdout == "['John F Kennedy Intl']\n", shown.stderr
@@ -131,28 +129,29 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
 def test_the_examples_of_pages_about_the_data_are_true(loaded: Demo, tmp_path: Path, page: Path) -> None:
     port, output = ports.single(), tmp_path / "output"
     with demo_running(loaded.data, port, output) as process:
-        wait_for(lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None)
-        program = aql_page.program(page).replace("http://127.0.0.1:8080", f"http://{node.HOST}:{port}")
+        wait_for(
+            lambda: "./themis shell" in output.read_text(encoding="utf-8") or process.poll() is not None,
+            "the demo's invitation",
+            _DEADLINE_S,
+        )
+        program = aql_page.program(page).replace("http://127.0.0.1:8080", f"http://{HOST}:{port}")
         shown = subprocess.run([str(tree.PYTHON), "-c", program], capture_output=True, text=True)
         assert shown.stdout.splitlines() == re.findall(r"print\(.*\)  # (.*)", program), shown.stderr
         for example in aql_page.examples(page):
             body = json.dumps({"query": example.query, "namespace": NAMESPACE}).encode()
-            request = urllib.request.Request(
-                f"http://{node.HOST}:{port}/query/aql", body, {"Content-Type": "application/json"}
-            )
-            with urllib.request.urlopen(request) as answer:
-                assert json.load(answer)["results"] == example.rows, example.query
+            _, answer = request("POST", f"http://{HOST}:{port}/query/aql", body, timeout_s=_DEADLINE_S)
+            assert json.loads(answer)["results"] == example.rows, example.query
 
 
 def test_a_second_demo_beside_the_first_is_told_so(loaded: Demo, tmp_path: Path) -> None:
     port = ports.single()
-    with node.running(loaded.data, port):
+    with running_node(loaded.data, port, tmp_path / "node.log"):
         on_its_port = run(tmp_path / "other", port=port)
         on_its_data = run(loaded.data)
 
     assert on_its_port.returncode == on_its_data.returncode == 1
     assert f"Port {port} is in use by a ThemisDB node" in on_its_port.stderr
-    assert f"The node failed to start on {loaded.data}" in on_its_data.stderr
+    assert re.search(rf"The node failed to start: .*{re.escape(str(loaded.data))}", on_its_data.stderr, re.DOTALL)
     assert "Traceback" not in on_its_port.stderr + on_its_data.stderr
 
 
@@ -173,8 +172,8 @@ def test_it_stops_quietly_when_nobody_reads_on(tmp_path: Path) -> None:
         process.stdout.close()
 
         assert (process.stderr.read(), process.wait(_DEADLINE_S)) == (b"", 141)
-    with pytest.raises(ConnectionRefusedError):
-        node.ask(port, "/health/ready")
+    with pytest.raises(ConnectionError, match="refused"):
+        get(port, "/health/ready")
 
 
 def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_it_began_with(tmp_path: Path) -> None:
@@ -182,12 +181,12 @@ def test_an_interrupted_load_stops_cleanly_and_is_completed_with_the_keys_that_i
     with demo_running(tmp_path / "data", port, output, "--uuids") as process:
 
         def flights_are_coming() -> bool:
-            with contextlib.suppress(OSError, http.client.HTTPException):
-                return node.ask(port, "/namespaces/flights/collections/flights/count")[0] == 200
+            with contextlib.suppress(ConnectionError):
+                return get(port, "/namespaces/flights/collections/flights/count")[0] == 200
             return False
 
-        wait_for(flights_are_coming)
-        assert node.ask(port, f"/entity/urn:themis:document:flights:airports:{uuid5('airports/JFK')}")[0] == 200
+        wait_for(flights_are_coming, "the first flights", _DEADLINE_S, 0.02)
+        assert get(port, f"/entity/urn:themis:document:flights:airports:{uuid5('airports/JFK')}")[0] == 200
         process.send_signal(signal.SIGINT)
         assert process.wait(_DEADLINE_S) == 130
     assert "Interrupted" in output.read_text(encoding="utf-8")

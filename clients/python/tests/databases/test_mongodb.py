@@ -16,9 +16,9 @@ from pymongo import MongoClient
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, stored
 from server.tests import mongodb
-from server.tests.process import wait_for
 from themis import ThemisClient, UniqueViolation
 from themis_cli.databases.target import Target
+from tools.waiting import wait_for
 
 HEX, GUID = "65e1a7a0aaaaaaaaaaaaaaaa", "550e8400-e29b-41d4-a716-446655440000"
 VALUES: list[tuple[Any, Any]] = [

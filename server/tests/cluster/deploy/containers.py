@@ -23,9 +23,9 @@ import pytest
 
 from robustness.network import Network
 from robustness.undo import Action, Undo
-from server.tests.process import wait_for
 from themis_server import __version__
 from tools import previous, tree
+from tools.waiting import wait_for
 
 USER = 999
 PATH = "/opt/themis/bin:/usr/sbin:/usr/bin:/sbin:/bin"

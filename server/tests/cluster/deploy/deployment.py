@@ -18,10 +18,10 @@ from robustness.network import CLIENTS
 from server.tests.cluster.deploy import application
 from server.tests.cluster.deploy.containers import CURRENT, Container, Site
 from server.tests.cluster.deploy.manual import commands
-from server.tests.process import wait_for
 from themis_server.security.certificates import make_ca
 from themis_server.security.master_keys import create_key_file
 from tools.cluster import log
+from tools.waiting import wait_for
 
 PASSWORD = "correct horse battery"
 BACKUPS = "/var/backups/themis"

@@ -13,8 +13,8 @@ import pytest
 
 from robustness.undo import Action
 from server.tests.cluster.deploy.containers import Container, Mount, Site
-from server.tests.process import wait_for
 from tools import tree
+from tools.waiting import wait_for
 
 UNIT = tree.ROOT / "deploy" / "systemd" / "themis-server.service"
 _SYSTEMD = Path("/lib/systemd/systemd")

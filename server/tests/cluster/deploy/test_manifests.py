@@ -18,10 +18,10 @@ import yaml
 
 from robustness.network import Network
 from server.tests.cluster.deploy.programs import CHART, RELEASE, helm, program, render
-from server.tests.process import wait_for
 from themis_server import __version__
 from themis_server.config import load
 from themis_server.security.certificates import make_ca
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.full
 

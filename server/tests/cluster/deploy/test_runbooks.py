@@ -25,11 +25,11 @@ from server.tests.cluster.deploy.manual import GUIDES, commands
 from server.tests.cluster.deploy.programs import program
 from server.tests.cluster.deploy.unit import Unit
 from server.tests.encryption import need_extension
-from server.tests.process import wait_for
 from server.tests.unit.repair.tables import damage
 from themis_server.security.certificates import make_ca
 from themis_server.security.master_keys import create_key_file
 from tools import previous
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.timeout(1800)
 

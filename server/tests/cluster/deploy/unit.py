@@ -14,7 +14,7 @@ from server.tests.cluster.deploy.containers import USER, Mount
 from server.tests.cluster.deploy.deployment import BACKUPS, WAIT_S, Deployment
 from server.tests.cluster.deploy.manual import commands
 from server.tests.cluster.deploy.systemd import Machine
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 _ETC = "/etc/themis"
 _FILES = {"master-key": "master.key", "backup-key": "backup.key"}

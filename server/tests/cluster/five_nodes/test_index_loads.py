@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from server.tests.cluster.harness import until
-from server.tests.process import wait_for
 from themis import ApiError, RetryPolicy, ThemisClient
+from tools.waiting import wait_for
 
 ROWS = 12_000
 

@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
-from server.tests.process import wait_for
 from themis import ForeignKeyDefinition, ThemisClient
+from tools.waiting import wait_for
 
 _ROWS = 10_100
 """More than one transaction can delete, and enough for an index build to outlast a late request to pause it."""

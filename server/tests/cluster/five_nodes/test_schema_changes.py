@@ -10,9 +10,9 @@ import pytest
 
 from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
 from server.tests.cluster.harness import Cluster, until
-from server.tests.process import wait_for
 from server.tests.schema_changes import change, commit, ended, fill, load, rows_of, start, table
 from themis import RetryPolicy, ThemisClient, ThemisError
+from tools.waiting import wait_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("placement", ["hashed", "colocated"])]
 

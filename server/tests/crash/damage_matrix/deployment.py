@@ -17,12 +17,13 @@ from server.tests.cluster.harness import ADMIN, Cluster
 from server.tests.crash.damage_matrix.forked import ForkedNode
 from server.tests.crash.damage_matrix.kinds import DERIVED
 from server.tests.crash_images import crash_image
-from server.tests.process import SERVER, wait_for
+from server.tests.process import SERVER
 from server.tests.uploads import sent
 from themis import ThemisClient, TlsOptions
 from themis_server import __version__
 from themis_server.metadata import releases
 from tools import node_keys, ports
+from tools.waiting import wait_for
 
 _SETTINGS = {"storage.write_buffer_bytes": str(1 << 20), "log.format": "json"}
 _ARTICLES = 10_000

@@ -7,8 +7,10 @@ import os
 import sys
 from pathlib import Path
 
-from server.tests.process import Node, wait_for
+from server.tests.process import Node
 from themis_server.cli import main
+from tools.cluster import process
+from tools.waiting import wait_for
 
 _CONTEXT = multiprocessing.get_context("forkserver")
 _CONTEXT.set_forkserver_preload(["themis_server.main", "themis_server.cli.parser", "pytest", __name__])
@@ -52,4 +54,6 @@ class ForkedNode(Node):
     """A node of the release that this interpreter has installed."""
 
     def _launch(self, command: list[str], environment: dict[str, str]) -> _ForkedProcess:
-        return _ForkedProcess(command[1:], environment, self.log)
+        forked = _ForkedProcess(command[1:], environment, self.log)
+        process.record(self._launched, forked.pid)
+        return forked

@@ -16,9 +16,9 @@ from server.tests.crash.damage_matrix.deployment import TEXTS, Deployment
 from server.tests.crash.damage_matrix.forked import ForkedNode
 from server.tests.crash.damage_matrix.kinds import DATABASE_KINDS, KINDS, SINGLE_NODE_KINDS, damage, files_of
 from server.tests.encryption import contents, need_extension
-from server.tests.process import wait_for
 from tools import tree
 from tools.matrices import is_sampled, sample
+from tools.waiting import wait_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("plaintext_nodes")]
 

@@ -15,8 +15,8 @@ from server.tests.integration.access.tenants import DOCS, MARKER, PASSWORD, Requ
 from server.tests.integration.agent_cases import MESSAGE, QUESTION, SAMPLE, TEXT
 from server.tests.integration.backup_cases import BYTES, CHUNK, plan
 from server.tests.integration.cases import EXPIRED_TOKEN, OIDC_LOGIN
-from server.tests.process import wait_for
 from server.tests.schema_changes import ENDS
+from tools.waiting import wait_for
 
 _numbers = itertools.count(100)
 _SPARE = "/namespaces/shop/collections/spare"

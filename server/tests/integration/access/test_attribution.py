@@ -9,9 +9,10 @@ import httpx
 import pytest
 
 from server.tests.access_client import Caller, enforce, outcome, urn
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis import ForeignKeyDefinition, ThemisClient
 from themis_server.security.names import CertificateName, InvalidName, parse_uri
+from tools.waiting import wait_for
 
 PASSWORD = "plum orchard at nine"
 

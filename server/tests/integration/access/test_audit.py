@@ -14,10 +14,11 @@ from server.tests.conformance import operations
 from server.tests.integration.access.requests import Stage
 from server.tests.integration.access.tenants import DOCS, MARKER, PASSWORD, Tenants, send
 from server.tests.integration.access.walk import TABLE
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, request
 from themis_server.cli.admin import main
 from themis_server.cli.admin.client import Client
+from tools.waiting import wait_for
 
 ADMINISTRATION = [
     name

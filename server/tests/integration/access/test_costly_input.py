@@ -9,8 +9,8 @@ import cramjam
 from server.tests.access_client import outcome, urn
 from server.tests.integration.access.tenants import Tenants
 from server.tests.integration.agent_cases import MESSAGE
-from server.tests.process import wait_for
 from themis_server.timeseries.protobuf import message
+from tools.waiting import wait_for
 
 
 def test_every_write_path_validates_with_a_costly_schema(tenants: Tenants) -> None:

@@ -13,9 +13,9 @@ import pytest
 
 from server.tests.access_client import Caller, outcome, urn
 from server.tests.integration.access.tenants import DOCS, MARKER, Tenants, running_query
-from server.tests.process import wait_for
 from themis import ThemisClient, ThemisError
 from themis_cli.assistants.backend import ToolBackend
+from tools.waiting import wait_for
 
 _VARYING = re.compile(r'shop|void|"(request_id|query_id|execution_time_s|memory_bytes_max|_rev)":[^,}]*')
 _HEAVY = "LET n = SUM(FOR i IN 1..100000 RETURN i * i) "

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from server.tests.access_client import Caller
 from server.tests.integration.access.tenants import MARKER, Tenants
 from server.tests.integration.backup_cases import BYTES, plan
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 CLUSTER = {"operator", "scraper", "cluster", "read_only"}
 

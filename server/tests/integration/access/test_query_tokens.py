@@ -15,7 +15,8 @@ import pytest
 from server.tests.access_client import REVOCATIONS, Caller, outcome
 from server.tests.conformance import operations
 from server.tests.integration.access.tenants import MARKER, Tenants
-from server.tests.process import Node, wait_for
+from server.tests.process import Node
+from tools.waiting import wait_for
 
 QUERIES = "/namespaces/shop/queries"
 ROWS = f"{QUERIES}/report/rows.json"

@@ -18,9 +18,10 @@ import pytest
 from server.tests.access_client import Caller, outcome, urn
 from server.tests.integration.access.tenants import PASSWORD, Tenants
 from server.tests.integration.backup_cases import BYTES
-from server.tests.process import Node, wait_for
+from server.tests.process import Node
 from server.tests.rawhttp import RawConnection, exchange, request
 from themis_server.backup.stream import Failure, read_frames
+from tools.waiting import wait_for
 
 _ALL = "FOR d IN docs RETURN d"
 

@@ -11,8 +11,9 @@ import pytest
 
 from server.tests.conformance import check_problem
 from server.tests.integration.hostile.wire import ENTITY, JSON, MIB, entity_urn, refused, target
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from server.tests.rawhttp import Closed, RawConnection, exchange, request
+from tools.waiting import wait_for
 
 
 class TestSizes:

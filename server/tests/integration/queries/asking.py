@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Any
 
 from server.tests.conformance import SpecClient
-from server.tests.process import Node, wait_for
+from server.tests.process import Node
 from server.tests.rawhttp import Reply
+from tools.waiting import wait_for
 
 NAMESPACE = "shop"
 ENDLESS = "FOR i IN 1..1000000000 FILTER i < 0 RETURN i"

@@ -9,7 +9,7 @@ from itertools import count
 from typing import Any
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 ATOMIC = {"atomic": True}
 

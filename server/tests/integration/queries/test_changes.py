@@ -5,7 +5,8 @@ from __future__ import annotations
 import threading
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 
 def test_what_a_query_writes_is_there_when_it_answers(shop: Asking) -> None:

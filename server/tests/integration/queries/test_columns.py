@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 QUESTIONS = (
     "FOR d IN many FILTER d.n % 2 == 0 && d.n > 9000 COLLECT g = d.g AGGREGATE s = SUM(d.n) RETURN [g, s]",

@@ -11,11 +11,12 @@ import pytest
 
 from server.tests.encryption import files_with, need_extension
 from server.tests.integration.queries.asking import NAMESPACE, Asking, metric
-from server.tests.process import Fleet, Node, wait_for
+from server.tests.process import Fleet, Node
 from themis_server.config import Encryption
 from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.node.encryption import encrypt
 from tools import node_keys
+from tools.waiting import wait_for
 
 COUNT = 10_000
 """Fewer documents get no columns."""

@@ -12,8 +12,9 @@ import pytest
 
 from server.tests.conformance import operations
 from server.tests.integration.queries.asking import ENDLESS, NAMESPACE, Asking, is_there, wait_until_gone
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from server.tests.rawhttp import RawConnection, request
+from tools.waiting import wait_for
 
 
 def test_a_query_is_stopped_by_the_id_that_its_caller_gave(shop: Asking) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 _EDGES = 30_000
 _MEMORY_BYTES = 12 << 20

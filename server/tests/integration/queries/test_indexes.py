@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 BY_GROUP = "FOR d IN things FILTER d.g == @g && d.n >= @n RETURN d.n"
 LAST_OF_GROUP = "FOR d IN things FILTER d.g == @g SORT d.n DESC LIMIT 5 RETURN d.n"

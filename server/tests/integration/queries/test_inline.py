@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 BRIEF = [
     "FOR d IN people FILTER d._key == @key RETURN d",

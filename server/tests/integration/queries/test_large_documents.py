@@ -8,9 +8,10 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from server.tests.rawhttp import exchange, request
 from themis_server._generated.names import key_of
+from tools.waiting import wait_for
 
 _COUNT = 700
 _LENGTH = 200_000

@@ -10,10 +10,11 @@ import pytest
 
 import themis
 from server.tests.integration.queries.asking import ENDLESS, NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis.options import DefaultTimeout
 from themis_cli.shell.dot_commands import execute_command
 from themis_cli.shell.session import Session
+from tools.waiting import wait_for
 
 
 def _connect(shop: Asking, **options: Any) -> themis.ThemisClient:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 TEXT = "FOR d IN guests FILTER d._key == @key RETURN d"
 UUID = "3F0C1D52-7B1E-4C57-9D3B-0A6E5C1B2A10"

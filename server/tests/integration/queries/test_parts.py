@@ -9,7 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 ROWS = 600
 MOVE = "FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done"

@@ -9,8 +9,9 @@ import numpy as np
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from tools import previous
+from tools.waiting import wait_for
 
 COUNT = 10_000
 """Fewer documents get no columns."""

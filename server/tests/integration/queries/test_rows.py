@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from server.tests.integration.queries.asking import ENDLESS, Asking
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
 from themis_server.cli.admin import main as admin
+from tools.waiting import wait_for
 
 
 def test_rows_come_with_what_the_query_took(shop: Asking) -> None:

@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking, metric, wait_until_gone
-from server.tests.process import Fleet, wait_for
+from server.tests.process import Fleet
+from tools.waiting import wait_for
 
 _TIGHT = {"memory_limit": 12 << 20}
 _ROWS = 30_000

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from server.tests.integration.queries.asking import NAMESPACE, Asking
-from server.tests.process import wait_for
+from tools.waiting import wait_for
 
 COUNT = 3000
 RANDOM = Random(5)

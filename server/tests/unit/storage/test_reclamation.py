@@ -8,7 +8,6 @@ from unittest.mock import Mock
 
 import pytest
 
-from server.tests.process import wait_for
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import ManualClock
 from themis_server.node.space_reclaimer import SpaceReclaimer
@@ -19,6 +18,7 @@ from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.rocks_errors import compaction_error
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.table_files import TableFile, TableFiles
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.medium
 

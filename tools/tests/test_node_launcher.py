@@ -1,9 +1,10 @@
-"""The demo's node: started, waited for, stopped cleanly; each way in which it cannot start is one message."""
+"""A single node is started, awaited and stopped cleanly. The demo has one message for each way in which it fails."""
 
 from __future__ import annotations
 
 import collections
 import os
+import re
 import shutil
 import signal
 import socket
@@ -14,8 +15,10 @@ from pathlib import Path
 import pytest
 
 from tools import ports, tree
-from tools.demo import node
-from tools.demo.node import NodeError
+from tools.cluster import process
+from tools.demo import __main__ as demo
+from tools.demo import preflight
+from tools.demo.preflight import PreflightError
 
 SERVER = """#!{python}
 import http.server, json, pathlib, signal, sys
@@ -60,82 +63,86 @@ def install(root: Path, behaviour: str = "") -> None:
     program.chmod(0o755)
 
 
+def running(root: Path, port: int):
+    return process.running_node(root / "data", port, root / "node.log")
+
+
+@pytest.fixture
+def run_demo(tmp_path: Path, port: int, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]):
+    """Return a function that runs a demo that must fail, and returns its message."""
+    monkeypatch.setattr(signal, "signal", lambda *_: None)
+
+    def run() -> str:
+        assert demo.main(["--data", str(tmp_path / "data"), "--port", str(port)]) == 1
+        return capsys.readouterr().err
+
+    return run
+
+
 @pytest.fixture
 def listener(port: int) -> Iterator[None]:
-    with socket.create_server((node.HOST, port)):
+    with socket.create_server((process.HOST, port)):
         yield
 
 
 def test_a_node_runs_and_is_stopped_in_order(tmp_path: Path, port: int) -> None:
-    with node.running(tmp_path / "data", port) as process:
-        assert node.ask(port, "/health/ready")[0] == 200
-        assert process.poll() is None
+    with running(tmp_path, port) as server:
+        assert process.answers(f"http://{process.HOST}:{port}/health/ready")
+        assert server.poll() is None
 
-    assert process.returncode == 0
+    assert server.returncode == 0
     assert (tmp_path / "data" / "stopped").exists()
 
 
 def test_a_failure_inside_stops_the_node_too(tmp_path: Path, port: int) -> None:
-    with pytest.raises(RuntimeError, match="inside"), node.running(tmp_path / "data", port) as process:
+    with pytest.raises(RuntimeError, match="inside"), running(tmp_path, port) as server:
         raise RuntimeError("inside")
 
-    assert process.returncode == 0
+    assert server.returncode == 0
 
 
 def test_a_node_that_does_not_stop_is_killed(tmp_path: Path, port: int, monkeypatch: pytest.MonkeyPatch) -> None:
     install(tmp_path, "signal.signal(signal.SIGTERM, signal.SIG_IGN)")
-    monkeypatch.setattr(node, "_STOP_TIMEOUT_S", 0.1)
+    monkeypatch.setattr(process, "STOP_TIMEOUT_S", 0.1)
 
-    with node.running(tmp_path / "data", port) as process:
+    with running(tmp_path, port) as server:
         pass
 
-    assert process.returncode == -signal.SIGKILL
+    assert server.returncode == -signal.SIGKILL
 
 
 @pytest.mark.usefixtures("listener")
 def test_a_port_in_use_is_said_with_whose_it_is_and_another_to_try(port: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(node, "_ASK_TIMEOUT_S", 0.1)
+    monkeypatch.setattr(preflight, "_ASK_TIMEOUT_S", 0.1)
     who = rf"another program, process {os.getpid()} \(.*python.*\)"
 
-    with pytest.raises(NodeError, match=rf"Port {port} is in use by {who}.*--port \d+"):
-        node.require_port(port)
+    with pytest.raises(PreflightError, match=rf"Port {port} is in use by {who}.*--port \d+"):
+        preflight.require_port(port)
 
 
-def test_a_second_demo_is_recognised_by_its_answer(tmp_path: Path, port: int) -> None:
-    with (
-        node.running(tmp_path / "data", port),
-        pytest.raises(NodeError, match=r"in use by a ThemisDB node \(version 9\.9\.9\)"),
-        node.running(tmp_path / "data", port),
-    ):
-        pytest.fail("a second node on one port")
+def test_a_second_demo_is_recognised_by_its_answer(tmp_path: Path, port: int, run_demo) -> None:
+    with running(tmp_path, port):
+        assert "in use by a ThemisDB node (version 9.9.9)" in run_demo()
 
 
-def test_a_full_disk_is_said_before_the_start(tmp_path: Path, port: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_disk_is_said_before_the_start(monkeypatch: pytest.MonkeyPatch, run_demo) -> None:
     usage = collections.namedtuple("usage", "total used free")
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage(1 << 40, 1 << 40, 5 << 20))
 
-    with pytest.raises(NodeError, match="has 5 MiB left"), node.running(tmp_path / "data", port):
-        pytest.fail("started on a full disk")
+    assert "has 5 MiB left" in run_demo()
 
 
-def test_a_refusal_to_start_is_told_in_the_servers_words(tmp_path: Path, port: int) -> None:
+def test_a_refusal_to_start_is_told_in_the_servers_words(tmp_path: Path, run_demo) -> None:
     said = "themis-server: the node does not start\\nThe directory is used by process 4711."
     install(tmp_path, f"print('noise'); print({said!r}.replace(chr(92) + 'n', chr(10))); sys.exit(1)")
 
-    with (
-        pytest.raises(NodeError, match=r"used by process 4711\.\n.*--data DIR") as refusal,
-        node.running(tmp_path / "data", port),
-    ):
-        pytest.fail("started all the same")
+    refusal = run_demo()
 
-    assert "noise" not in str(refusal.value)
+    assert re.search(r"used by process 4711\.\n.*--data DIR", refusal)
+    assert "noise" not in refusal
 
 
-def test_a_crash_at_the_start_shows_the_end_of_the_log(tmp_path: Path, port: int) -> None:
+def test_a_crash_at_the_start_shows_the_end_of_the_log(tmp_path: Path, run_demo) -> None:
     install(tmp_path, "print('no such thing'); sys.exit(7)")
 
-    with (
-        pytest.raises(NodeError, match=r"status 7[\s\S]*no such thing"),
-        node.running(tmp_path / "data", port),
-    ):
-        pytest.fail("started all the same")
+    assert re.search(r"status 7[\s\S]*no such thing", run_demo())
