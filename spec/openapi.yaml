@@ -6766,7 +6766,7 @@ components:
     ChangeArrayMatching:
       name: array_matching
       in: query
-      description: With `elements`, the filter matches the elements of arrays, as in MongoDB. Otherwise they compare as a whole.
+      description: How the filter matches arrays; by default it matches their `elements`. `checked` is a synonym of that.
       required: false
       schema: {type: string, enum: [elements, whole, checked]}
       example: elements
@@ -7403,9 +7403,8 @@ components:
       type: string
       enum: [elements, whole, checked]
       description: |
-        How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element, and a path
-        continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does, but a find or count
-        warns if `elements` would differ, and a write fails at a document that only `whole` selects.
+        How a filter matches arrays. With `elements`, as in MongoDB, a comparison also matches an element, and a path continues
+        into arrays. `whole` compares an array as one value. `checked` is a synonym of `elements`.
     SearchOperator: {type: string, enum: [or, and], description: 'Whether a match needs any word of the query, or all.'}
     SearchRequest:
       type: object
@@ -7445,7 +7444,7 @@ components:
           maxItems: 1000
           items: {type: string, description: A word.}
         filter: {type: object, additionalProperties: {}, description: 'The conditions, as for `find`. Default: all documents.'}
-        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         facets:
           type: array
           description: The paths whose values to count among all matches. An array counts once for each distinct element.
@@ -7526,7 +7525,7 @@ components:
         after: {type: string, description: 'The `next` of the previous page, which had the same filter and sort.'}
         consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
-        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out first, counted from `after`. Default: 0.'}
         projection: {type: object, additionalProperties: {}, description: 'Instead of `fields`: by path, 1 to include it, 0 to exclude it, or a `$slice` of a count or of `[start, count]`.'}
     DocumentWriteOp: {type: string, enum: [update, update_where, delete_where], description: The kind of a write.}
@@ -7545,7 +7544,7 @@ components:
         if_match: {description: 'For `update`, the version that the document must have.', $ref: '#/components/schemas/ExpectedVersion'}
         upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
         model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
-        array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.
@@ -8811,7 +8810,7 @@ components:
           minItems: 1
           maxItems: 16
           items: {type: string, minLength: 1, maxLength: 1024, description: A top-level attribute.}
-        array_matching: {description: 'How the filter matches arrays. Unless it is `elements`, they compare as a whole.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
     VectorMetric:
       type: string
       description: |

@@ -109,7 +109,7 @@ def test_pages_and_counts_use_indexes(items):
         ({"tags": {"$has": 7}}, ["at"]),
         ({"name": {"$startsWith": "n2"}}, ["name"]),
     ]:
-        for matching in ("checked", "elements"):
+        for matching in ("whole", "elements"):
             pages = items.pages(filter=where, sort=sort, limit=10, array_matching=matching)
             read[str((where, sort, matching))] = max(documents_read(next(pages)) for _ in range(5))
     assert max(read.values()) <= 30, read
@@ -149,7 +149,7 @@ def test_writes_by_filter_go_beyond_one_transaction(items):
 
 
 @pytest.mark.parametrize("index", [None, "labels", "labels[*]"])
-def test_a_read_warns_exactly_if_matching_by_elements_would_differ(items, index):
+def test_a_read_matches_elements_unless_it_asks_for_whole_arrays(items, index):
     items.db.query(
         "FOR n IN 1..3000 INSERT {n, labels: n == 1500 ? ['bug', 'ui'] : n % 500 ? 'idea' : 'bug'} INTO items"
     )
@@ -162,8 +162,8 @@ def test_a_read_warns_exactly_if_matching_by_elements_would_differ(items, index)
             items.read(**asked, limit=9),
             items.in_transaction("read", "find", **asked),
         ):
-            assert (len(result["results"]), len(result["extra"]["warnings"])) == (whole, whole != elements)
-        for matching, count in [("whole", whole), ("elements", elements)]:
+            assert (len(result["results"]), len(result["extra"]["warnings"])) == (elements, 0)
+        for matching, count in [("whole", whole), ("elements", elements), ("checked", elements)]:
             result = items.read("count", **asked, array_matching=matching)
             assert (result["results"], result["extra"]["warnings"]) == ([count], [])
 
@@ -175,13 +175,9 @@ def test_no_write_changes_a_document_that_only_whole_arrays_select(items):
     everything = {"$nor": [{"flags": "hold"}]}
     one = {**everything, "n": last["n"]}
     for op, members in [("update_where", {"changes": {"set": {"seen": True}}}), ("delete_where", {})]:
-        for failure in (
-            items.write(op, "query_failed", filter=one, **members),
-            items.in_transaction("write", op, expect="query_failed", filter=one, **members),
-            items.write(op, "query_failed", filter=everything, **members),
-        ):
-            assert f"{last['_id']} was not changed" in failure["detail"]
-    items.write("delete_where", filter=everything, array_matching="elements")
+        assert items.write(op, filter=one, **members)["results"] == [0]
+        assert items.in_transaction("write", op, filter=one, **members)["results"] == [0]
+        assert items.write(op, filter=everything, **members)["results"] == [10_499]
     assert items.read()["results"] == kept
     assert items.write("delete_where", filter=everything, array_matching="whole")["results"] == [1]
 
@@ -193,11 +189,6 @@ def test_matching_by_elements_looks_up_a_primary_key(items):
     asked = {"filter": {"year": 2026, "n": 7}, "array_matching": "elements"}
     wait_for(lambda: documents_read(items.read(**asked)) == 1, "a key lookup")
     assert [one["n"] for one in items.read(**asked)["results"]] == [7]
-
-
-def test_a_checked_write_goes_beyond_one_transaction(items):
-    items.db.collection("items").put_many([{"n": n} for n in range(10_002)])
-    assert items.write("delete_where", filter={"n": {"$ne": 0}})["results"] == [10_001]
 
 
 @pytest.mark.parametrize("asked", [{}, {"sort": ["-n"]}, {"filter": {"n": {"$gt": 5}}}])

@@ -17,7 +17,6 @@ from themis_server.coordinator.documents import statements
 from themis_server.coordinator.documents.projection import parse_projection
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.resolve import QualifiedName
-from themis_server.query.errors import QueryError
 from themis_server.query.filters.elements import by_elements
 from themis_server.query.update_operators import apply_changes, parse_changes, with_array_matching
 from tools.matrices import seeds
@@ -136,24 +135,20 @@ def test_filters_select_the_same_documents(things, seed):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_a_checked_delete_fails_exactly_if_mongodb_would_keep_one_of_its_documents(things, seed):
-    generator, outcomes = Generator(seed), set()
+def test_a_delete_removes_the_same_documents(things, seed):
+    generator, differs = Generator(seed), set()
     fill(things, documents := documents_of(generator))
     for _ in range(50):
         where, store = generator.filter(1), store_of(documents, generator.some(INDEXES))
         try:
-            delete = statements.delete_where(selection(where, "checked"))
+            delete = statements.delete_where(selection(where))
         except ThemisServerError:
             continue  # a vacuous filter
-        selected = keys(filter(as_predicate(parse(where)), documents))
-        outcomes.add(agrees := selected <= keys(things.find(where)))
-        if agrees:
-            rows(delete, store)
-        else:
-            with pytest.raises(QueryError, match="was not changed"):
-                rows(delete, store)
-        assert keys(documents) - keys(rows(statements.find(selection({})), store)) == (selected if agrees else set())
-    assert outcomes == {False, True}
+        rows(delete, store)
+        selected = keys(things.find(where))
+        assert keys(documents) - keys(rows(statements.find(selection({})), store)) == selected, where
+        differs.add(selected != keys(filter(as_predicate(parse(where)), documents)))
+    assert differs == {False, True}
 
 
 @pytest.mark.parametrize("seed", SEEDS)

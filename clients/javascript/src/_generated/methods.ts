@@ -343,7 +343,7 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
   /** The conditions, as for `find`. Default: all documents. */
   readonly filter?: Record<string, unknown>;
 
-  /** How the filter matches arrays. Default: checked. */
+  /** How the filter matches arrays. Default: elements. */
   readonly arrayMatching?: ArrayMatching;
 
   /**
@@ -789,10 +789,7 @@ export interface VectorSearchOptions extends CallOptions, NamespaceOption {
    */
   readonly textAttributes?: readonly string[];
 
-  /**
-   * How the filter matches arrays. Unless it is `elements`, they compare as a
-   * whole.
-   */
+  /** How the filter matches arrays. Default: elements. */
   readonly arrayMatching?: ArrayMatching;
 }
 

@@ -37,11 +37,9 @@ export type OpenapiDocument = Record<string, unknown>;
 export type Figures = Record<string, unknown>;
 
 /**
- * How a filter matches arrays. `elements` is recommended: as in MongoDB, a
- * comparison also matches an element, and a path continues into arrays. `whole`
- * compares an array as one value. `checked` selects what `whole` does, but a
- * find or count warns if `elements` would differ, and a write fails at a
- * document that only `whole` selects.
+ * How a filter matches arrays. With `elements`, as in MongoDB, a comparison
+ * also matches an element, and a path continues into arrays. `whole` compares
+ * an array as one value. `checked` is a synonym of `elements`.
  */
 export const ArrayMatching = {
   /** `elements`. */
@@ -53,11 +51,9 @@ export const ArrayMatching = {
 } as const;
 
 /**
- * How a filter matches arrays. `elements` is recommended: as in MongoDB, a
- * comparison also matches an element, and a path continues into arrays. `whole`
- * compares an array as one value. `checked` selects what `whole` does, but a
- * find or count warns if `elements` would differ, and a write fails at a
- * document that only `whole` selects.
+ * How a filter matches arrays. With `elements`, as in MongoDB, a comparison
+ * also matches an element, and a path continues into arrays. `whole` compares
+ * an array as one value. `checked` is a synonym of `elements`.
  */
 export type ArrayMatching = (typeof ArrayMatching)[keyof typeof ArrayMatching];
 
@@ -987,7 +983,7 @@ export interface SearchRequest {
   /** The conditions, as for `find`. Default: all documents. */
   readonly filter?: Record<string, unknown>;
 
-  /** How the filter matches arrays. Default: checked. */
+  /** How the filter matches arrays. Default: elements. */
   readonly array_matching?: ArrayMatching;
 
   /**
@@ -1219,7 +1215,7 @@ export interface DocumentRead {
    */
   readonly max_lag_ms?: number;
 
-  /** How the filter matches arrays. Default: checked. */
+  /** How the filter matches arrays. Default: elements. */
   readonly array_matching?: ArrayMatching;
 
   /**
@@ -1311,7 +1307,7 @@ export interface DocumentWrite {
    */
   readonly model?: Model;
 
-  /** How the filter and an object in `pull` match arrays. Default: checked. */
+  /** How the filter and an object in `pull` match arrays. Default: elements. */
   readonly array_matching?: ArrayMatching;
 }
 
@@ -3007,10 +3003,7 @@ export interface VectorSearch {
    */
   readonly text_attributes?: readonly string[];
 
-  /**
-   * How the filter matches arrays. Unless it is `elements`, they compare as a
-   * whole.
-   */
+  /** How the filter matches arrays. Default: elements. */
   readonly array_matching?: ArrayMatching;
 }
 

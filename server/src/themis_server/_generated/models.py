@@ -332,10 +332,8 @@ Figures: TypeAlias = msgspec.Raw
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
 
 ArrayMatching: TypeAlias = Literal["elements", "whole", "checked"]
-"""How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element,
-and a path continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does,
-but a find or count warns if `elements` would differ, and a write fails at a document that only `whole`
-selects.
+"""How a filter matches arrays. With `elements`, as in MongoDB, a comparison also matches an element, and a path
+continues into arrays. `whole` compares an array as one value. `checked` is a synonym of `elements`.
 """
 
 SearchOperator: TypeAlias = Literal["or", "and"]
@@ -785,7 +783,7 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The conditions, as for `find`. Default: all documents."""
 
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
-    """How the filter matches arrays. Default: checked."""
+    """How the filter matches arrays. Default: elements."""
 
     facets: list[str] | msgspec.UnsetType = msgspec.UNSET
     """The paths whose values to count among all matches. An array counts once for each distinct element."""
@@ -971,7 +969,7 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
 
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
-    """How the filter matches arrays. Default: checked."""
+    """How the filter matches arrays. Default: elements."""
 
     skip: Annotated[int, msgspec.Meta(ge=0, le=1000000)] | msgspec.UnsetType = msgspec.UNSET
     """The number of matches to leave out first, counted from `after`. Default: 0."""
@@ -1051,7 +1049,7 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """For `update`, the model of a collection that `upsert` creates. Default: document."""
 
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
-    """How the filter and an object in `pull` match arrays. Default: checked."""
+    """How the filter and an object in `pull` match arrays. Default: elements."""
 
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2691,7 +2689,7 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added."""
 
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
-    """How the filter matches arrays. Unless it is `elements`, they compare as a whole."""
+    """How the filter matches arrays. Default: elements."""
 
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -18,6 +18,7 @@ from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolve import QualifiedName
+from themis_server.query.filters.elements import array_matching_of
 from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
 
 _COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms", "array_matching")
@@ -89,7 +90,7 @@ class DocumentRequestParser:
         if not isinstance(where, dict):
             raise _invalid('filter must be an object, such as {"lang": "en"}', "filter")
         collection = QualifiedName(body.namespace or "default", body.collection)
-        return Selection(collection, where, body.array_matching or "checked")
+        return Selection(collection, where, array_matching_of(body.array_matching))
 
     def request(self, statement: DocumentStatement, options: models.QueryOptions, token: str | None) -> QueryRequest:
         """Return the query that runs a statement."""

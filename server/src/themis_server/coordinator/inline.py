@@ -292,6 +292,7 @@ class InlineExecutor:
             fails_on_warning=request.fail_on_warning,
             warnings_max=request.max_warning_count,
             statistics=self._statistics.for_query(execution.reads.shard_map),
+            checks_encodings=True,
         )
         return InlineAttempt(execution, store, run, last, seed)
 

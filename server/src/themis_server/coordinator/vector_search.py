@@ -82,7 +82,7 @@ class VectorSearch:
         metric: Metric,
         recall: float,
         words: TextQuery | None = None,
-        array_matching: ArrayMatching = "checked",
+        array_matching: ArrayMatching = "elements",
     ) -> list[Any]:
         """Return the `k` nearest documents as objects with `urn`, `score` and `doc`, nearest first.
 

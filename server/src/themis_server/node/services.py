@@ -52,7 +52,6 @@ from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.service import DetachedQueries
-from themis_server.coordinator.documents.array_warning import ArrayWarnings
 from themis_server.coordinator.documents.runner import DocumentRunner
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.updater import DocumentUpdater
@@ -315,7 +314,7 @@ def build_services(components: Components) -> Services:
         ),
         SearchHandlers(
             documents.parser,
-            SearchRunner(gateway, forwarder, ArrayWarnings(gateway, forwarder, clock)),
+            SearchRunner(gateway, forwarder),
             strict_json=limits.strict_json,
         ),
         TransactionQueryHandlers(gateway, aql, documents, rules, limits),

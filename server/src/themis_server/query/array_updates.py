@@ -12,7 +12,7 @@ from themis_server.query.filters.conditions import Comparison, member_at, positi
 from themis_server.query.filters.elements import by_elements
 from themis_server.query.filters.matcher import Matcher
 from themis_server.query.filters.parser import FilterError, compares_element, parse, parse_path
-from themis_server.query.values.order import equal, sort_key
+from themis_server.query.values.order import sort_key
 from themis_server.storage import exact_json
 
 ArrayEdit = Callable[[list[Raw]], list[Raw]]
@@ -30,25 +30,6 @@ def conditional_pull(where: dict[str, Any]) -> ArrayEdit:
         values = map(exact_json.decode, elements)
         matched = matcher.match_each({"element": value} if is_comparison else value for value in values)
         return [element for element, is_match in zip(elements, matched, strict=True) if not is_match]
-
-    return edit
-
-
-def checked_pull(unwanted: dict[str, Any]) -> ArrayEdit | None:
-    """Remove the elements that equal an object, and fail if it matches only as a condition. None if it is not one."""
-    try:
-        as_condition = conditional_pull(unwanted)
-    except FilterError:
-        return None
-
-    def edit(elements: list[Raw]) -> list[Raw]:
-        kept = [element for element in elements if not equal(exact_json.decode(element), unwanted)]
-        if len(kept) == len(elements) != len(as_condition(elements)):
-            raise FilterError(
-                'no element equals the object, but some match it as a condition; set array_matching to "elements" '
-                'to remove those, or write {"$each": [object]} to remove only equal ones'
-            )
-        return kept
 
     return edit
 

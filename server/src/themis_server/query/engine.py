@@ -223,6 +223,7 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
         warnings_max=statement.max_warning_count,
         spill=spill,
         statistics=statistics,
+        checks_encodings=True,
     )
     if search is not None:
         search.stats = run.stats

@@ -82,6 +82,7 @@ class WarningSink(Protocol):
     """The part of a `Run` that functions over plain values need in order to warn."""
 
     fails_on_warning: bool
+    checks_encodings: bool
 
     def warn(self, number: Number, detail: str) -> Any:
         """Record a warning. Returns None, the value of the offending expression."""
@@ -112,8 +113,8 @@ class UnsupportedError(QueryError):
         super().__init__(Number.NOT_IMPLEMENTED, detail, at)
 
 
-class MisorderedWriteError(QueryError):
-    """A write depends on how numeric strings are ordered. The query is at fault, so `ignoreErrors` does not apply."""
+class MisorderedError(QueryError):
+    """A result depends on the order of values in different encodings. `ignoreErrors` does not apply."""
 
 
 class RefusedWriteError(QueryError):

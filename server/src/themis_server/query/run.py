@@ -82,6 +82,8 @@ class Run(msgspec.Struct, eq=False):
     """Is asked before each statement of an inline script. If it agrees, the program yields `SUSPENDED` first."""
     is_replay: bool = False
     """Whether the result is replayed from an earlier request with the same idempotency key."""
+    checks_encodings: bool = False
+    """Whether a comparison fails at a decimal, duration or time that is stored as text in another encoding."""
     mismatch: tuple[str, object] | None = None
     """The last numeric string that was ordered against a number, and that number."""
     seeks_mismatch: bool = False

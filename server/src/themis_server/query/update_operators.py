@@ -13,7 +13,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec import Raw
 
-from themis_server.query.array_updates import ArrayEdit, checked_pull, conditional_pull, modified_push
+from themis_server.query.array_updates import ArrayEdit, conditional_pull, modified_push
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.filters.conditions import position_of
@@ -121,10 +121,7 @@ def _array_change(change: FieldChange) -> FieldChange:
     members = _decode_object(operand) if operand.startswith(b"{") else {}
     has_modifiers = any([name.startswith("$") for name in members])
     if operator == "pull" and members and _EACH not in members:
-        value = exact_json.decode(operand)
-        if has_modifiers or mentions_operator(value):
-            return change._replace(edit=conditional_pull(value))
-        return change._replace(operand=b"[%b]" % operand, edit=checked_pull(value))
+        return change._replace(edit=conditional_pull(exact_json.decode(operand)))
     if not has_modifiers:
         return change._replace(operand=b"[%b]" % operand)
     if not (elements := bytes(members.pop(_EACH, b""))).startswith(b"["):
@@ -138,7 +135,7 @@ def _array_change(change: FieldChange) -> FieldChange:
 
 def with_array_matching(json: bytes, matching: ArrayMatching) -> bytes:
     """Spell out whether each plain object in `pull` is a condition or an element; raises `UpdateOperatorError`."""
-    if matching == "checked" or "pull" not in (operators := _decode_object(json)):
+    if "pull" not in (operators := _decode_object(json)):
         return json
     pulled: dict[str, Any] = _operands("pull", operators["pull"])
     for path, operand in pulled.items():

@@ -1,4 +1,4 @@
-"""The choices of `array_matching`: the indexes that they use, and the check of writes."""
+"""The choices of `array_matching`: what they select, and the indexes that they use."""
 
 import json
 
@@ -78,9 +78,9 @@ def test_all_matches_a_system_attribute_like_any_scalar(name, value):
     assert run(statements.find(selection({"$nor": [where]})), documents=ITEMS[:2])[0] == ["k0"]
 
 
-def test_the_check_of_a_write_keeps_its_index_and_ignores_other_documents():
-    delete = statements.delete_where(selection({"n": 5, "tags": {"$ne": 6}}, "checked"))
-    assert run(delete, "n")[1] == 1
+def test_a_write_with_a_negation_keeps_its_index():
+    delete = statements.delete_where(selection({"n": 5, "tags": {"$ne": 6}}))
+    assert run(delete, "n")[1] == 2  # and the document whose n is an array
     assert run(delete)[1] == len(ITEMS)
 
 
@@ -95,7 +95,7 @@ def test_the_check_of_a_write_keeps_its_index_and_ignores_other_documents():
 @pytest.mark.slow
 def test_filters_at_the_limits_run(where):
     assert run(statements.find(selection(where)), documents=ITEMS[:1])[0] == ["k0"]
-    assert run(statements.delete_where(selection(where, "checked")), documents=ITEMS[:1]) == ([], 1)
+    assert run(statements.delete_where(selection(where)), documents=ITEMS[:1]) == ([], 1)
 
 
 @pytest.mark.parametrize("path", ["tags", "lines.n"])
@@ -114,10 +114,9 @@ async def test_a_write_checks_a_document_again_that_changes_before_the_commit(wr
             if is_commit(request) and not changed:
                 changed.append(await db.put("items/k4", flags=["old", "hold"]))
 
-        delete = statements.delete_where(selection({"flags": {"$ne": "hold"}}, "checked"))
-        with pytest.raises(QueryError, match="items/k4 was not changed"):
-            await db.query(delete.text, delete.params, writes_max=writes_max, on_request=hold)
-        assert "k4" in await db.rows("items")
+        delete = statements.delete_where(selection({"flags": {"$ne": "hold"}}))
+        await db.query(delete.text, delete.params, writes_max=writes_max, on_request=hold)
+        assert list(await db.rows("items")) == ["k4"]
 
 
 def pull(elements, operand, matching):
@@ -125,12 +124,12 @@ def pull(elements, operand, matching):
     return json.loads(apply_changes(json.dumps({"a": elements}).encode(), changes))["a"]
 
 
-def test_pulling_a_part_of_an_object_needs_a_choice():
+def test_an_object_in_pull_is_a_condition_unless_arrays_compare_as_a_whole():
     lines = [{"sku": "tea", "n": 2}]
     assert pull(lines, {"sku": "tea"}, "elements") == []
-    assert pull(lines, {"sku": "tea"}, "whole") == pull(lines, {"sku": "rum"}, "checked") == lines
-    with pytest.raises(UpdateOperatorError, match="set array_matching"):
-        pull(lines, {"sku": "tea"}, "checked")
+    assert pull(lines, {"sku": "tea"}, "whole") == pull(lines, {"sku": "rum"}, "elements") == lines
+    in_aql = parse_changes(b'{"pull": {"a": {"sku": "tea"}}}')
+    assert json.loads(apply_changes(json.dumps({"a": lines}).encode(), in_aql)) == {"a": []}
 
 
 def test_the_time_of_a_pattern_is_limited_for_all_elements_together(monkeypatch):

@@ -489,7 +489,7 @@ async def test_an_uncommitted_document_can_be_hashed_without_its_revision(app):
 @pytest.mark.parametrize("day", ["b.day == 2", "b.day + 0 IN [2]"], ids=["index", "scan"])
 async def test_no_write_path_removes_a_row_for_a_number_stored_as_a_string(app, day) -> None:
     params = await app.bookings()
-    await app.batch({f"{params['@c']}/early": {"day": 2, "hour": "8.5"}})
+    await app.batch({f"{params['@c']}/early": {"day": 2, "hour": "8"}})
     late = f"FOR b IN @@c FILTER {day} && b.hour > 11 && b._key != 'none'"
 
     for text in (f"{late} REMOVE b IN @@c", f"FOR k IN ({late} RETURN b._key) REMOVE k IN @@c"):
@@ -500,6 +500,6 @@ async def test_no_write_path_removes_a_row_for_a_number_stored_as_a_string(app, 
 
     assert len(await app.plain(DAY, params)) == 4
     await app.plain(f"FOR x IN ({late} RETURN b) FILTER x.hour IN [12, 14] REMOVE x IN @@c", params, atomic=True)
-    assert set(await app.plain(DAY, params)) == {10, "8.5"}
+    assert set(await app.plain(DAY, params)) == {10, "8"}
     await app.plain(f"{late} REMOVE b IN @@c OPTIONS {{compareByType: true}}", params)
     assert await app.plain(DAY, params) == [10]

@@ -98,7 +98,7 @@ def test_the_warning_is_given_once_and_names_the_remedy() -> None:
 
     ((_, detail),) = output.execution.run.warnings
     assert LONG in detail
-    assert 'datetimes="milliseconds"' in detail
+    assert "themis convert" in detail
 
 
 @pytest.mark.parametrize("rest", ["FILTER s.at >= @t RETURN s", "FOR t IN [s.at, @t] SORT t RETURN t"])

@@ -211,7 +211,7 @@ class OperationMethods(Methods):
             synonyms: Groups of equivalent words or phrases.
             stop_words: Words of the query to ignore.
             filter: The conditions, as for `find`. Default: all documents.
-            array_matching: How the filter matches arrays. Default: checked.
+            array_matching: How the filter matches arrays. Default: elements.
             facets: The paths whose values to count among all matches. An array counts once for each distinct element.
             facet_limit: The number of most frequent values of each facet. Default: 10.
             highlight: Whether each hit has the fragments of its fields that match. Default: false.
@@ -1763,7 +1763,7 @@ class OperationMethods(Methods):
             analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
             text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
                 are added.
-            array_matching: How the filter matches arrays. Unless it is `elements`, they compare as a whole.
+            array_matching: How the filter matches arrays. Default: elements.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.

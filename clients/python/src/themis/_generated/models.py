@@ -330,10 +330,8 @@ Figures: TypeAlias = dict[str, Any]
 """Metrics by name, with the unit as the name's suffix. Names may be added at any time."""
 
 ArrayMatching: TypeAlias = Literal["elements", "whole", "checked"]
-"""How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element,
-and a path continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does,
-but a find or count warns if `elements` would differ, and a write fails at a document that only `whole`
-selects.
+"""How a filter matches arrays. With `elements`, as in MongoDB, a comparison also matches an element, and a path
+continues into arrays. `whole` compares an array as one value. `checked` is a synonym of `elements`.
 """
 
 SearchOperator: TypeAlias = Literal["or", "and"]
@@ -776,7 +774,7 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The conditions, as for `find`. Default: all documents."""
 
     array_matching: ArrayMatching | None = None
-    """How the filter matches arrays. Default: checked."""
+    """How the filter matches arrays. Default: elements."""
 
     facets: list[str] | None = None
     """The paths whose values to count among all matches. An array counts once for each distinct element."""
@@ -957,7 +955,7 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
 
     array_matching: ArrayMatching | None = None
-    """How the filter matches arrays. Default: checked."""
+    """How the filter matches arrays. Default: elements."""
 
     skip: int | None = None
     """The number of matches to leave out first, counted from `after`. Default: 0."""
@@ -1032,7 +1030,7 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """For `update`, the model of a collection that `upsert` creates. Default: document."""
 
     array_matching: ArrayMatching | None = None
-    """How the filter and an object in `pull` match arrays. Default: checked."""
+    """How the filter and an object in `pull` match arrays. Default: elements."""
 
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -2617,7 +2615,7 @@ class VectorSearch(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores are added."""
 
     array_matching: ArrayMatching | None = None
-    """How the filter matches arrays. Unless it is `elements`, they compare as a whole."""
+    """How the filter matches arrays. Default: elements."""
 
 
 class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -29,7 +29,7 @@ from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.read_session import query_collection
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.metadata.catalog import Collection
-from themis_server.query.filters.elements import ArrayMatching
+from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
 
 STREAMS_MAX: Final = 256
@@ -191,7 +191,7 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
     if unknown := types.difference(TYPES):
         detail = f"{min(unknown)[:64]!r} is not a type of change; the types are {', '.join(TYPES)}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
-    matching: ArrayMatching = "elements" if query.get("array_matching") == "elements" else "whole"
+    matching = array_matching_of(query.get("array_matching"))
     condition, is_slow = _condition(str(query["filter"]).encode(), matching) if "filter" in query else (None, False)
     if condition is None and types == {"leave"}:
         detail = "changes of type leave occur only with a filter; give one, or choose other types"

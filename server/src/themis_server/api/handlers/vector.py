@@ -16,6 +16,7 @@ from themis_server.api.routes import Handler
 from themis_server.coordinator.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
+from themis_server.query.filters.elements import array_matching_of
 from themis_server.storage import exact_json
 
 _NAMESPACE: Final = "default"
@@ -67,7 +68,7 @@ class VectorHandlers:
             metric="cosine" if body.metric is msgspec.UNSET else body.metric,
             recall=DEFAULT_RECALL if body.recall is msgspec.UNSET else body.recall,
             words=_text_query(body),
-            array_matching=body.array_matching or "checked",
+            array_matching=array_matching_of(body.array_matching),
         )
         results = [
             models.VectorMatch(

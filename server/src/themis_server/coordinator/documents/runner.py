@@ -12,7 +12,6 @@ from msgspec.structs import replace
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
 from themis_server.coordinator.cluster_queries import ClusterQueries
-from themis_server.coordinator.documents.array_warning import ArrayWarnings
 from themis_server.coordinator.documents.listing import listed_rows
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater, UpdatedDocument
@@ -76,7 +75,6 @@ class DocumentRunner:
         self._updater = updater
         self._page_bytes_max = page_bytes_max
         self._now_s = clock.monotonic_s
-        self._array_warnings = ArrayWarnings(gateway, forwarder, clock)
         self._ids = RequestIds()
 
     async def run(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
@@ -88,17 +86,15 @@ class DocumentRunner:
         role: Role = "writer" if shape == "writes" or isinstance(shape, DocumentUpdate) else "reader"
         await self._gateway.access.require(request.principal, role, request.namespace)
         first = await self._query(statement, request, waiter)
+        if shape in ("documents", "count", "translation"):
+            return first
         result = _decode_result(first.body)
         if isinstance(shape, PageShape):
             await self._cut_page(result, shape, request.principal)
         elif isinstance(shape, DocumentUpdate):
             await self._stage_update(result, shape, request)
-        elif shape == "writes":
+        else:
             result.results = [Raw(b"%d" % result.extra["stats"]["writes_executed"])]
-        if warnings := await self._array_warnings.after(statement, request, result.extra["stats"]):
-            result.extra["warnings"] += warnings
-        elif shape in ("documents", "count", "translation"):
-            return first
         return replace(first, body=_encode(result))
 
     async def _query(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:

@@ -13,15 +13,10 @@ from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.gateway.resolve import QualifiedName
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
-from themis_server.query.filters.conditions import Condition
-from themis_server.query.filters.elements import ArrayMatching, by_elements, may_select_more, meets_array
+from themis_server.query.filters.elements import ArrayMatching, meets_array
 from themis_server.query.filters.negated_ranges import negated_intervals
 
 _ALL_ROWS: Final = 1 << 52
-_AMBIGUOUS_WRITE: Final = (
-    " was not changed: the filter selects it only because arrays compare as a whole; set array_matching to "
-    '"elements" to match their elements as MongoDB does, or to "whole" to change such documents'
-)
 _ARRAY_SORT: Final = (
     'cannot sort by the elements of an array: sort by another attribute, or set array_matching to "whole"'
 )
@@ -32,7 +27,7 @@ class Selection(NamedTuple):
 
     collection: QualifiedName
     where: Mapping[str, Any]
-    array_matching: ArrayMatching = "checked"
+    array_matching: ArrayMatching = "elements"
 
 
 class PageShape(NamedTuple):
@@ -55,10 +50,6 @@ class DocumentStatement(NamedTuple):
     text: str
     params: Mapping[str, Any]
     result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate
-    checked: Sequence[Condition] = ()
-    """The filter, if the caller has not chosen how it matches arrays."""
-    rows_max: int | None = None
-    """The number of matches after which the query stops."""
 
 
 def find(
@@ -70,11 +61,10 @@ def find(
     skip: int = 0,
 ) -> DocumentStatement:
     """Return the statement for a page; without a limit, for all matches."""
-    collection, where, matching = selection
-    text, params, checked = _matching(selection)
+    collection, where, _ = selection
+    text, params = _matching(selection)
     is_listing = not where and not sort
-    scope = selection if matching == "elements" else [collection, where]
-    order = KeysetOrder(sort, scope, by_uuid=is_listing)
+    order = KeysetOrder(sort, selection, by_uuid=is_listing)
     if after is not None:
         text += order.filter_after(after, params)
     if sort or skip or limit is not None:
@@ -82,37 +72,37 @@ def find(
     row = _row(selection, order.fields[: len(sort)], projection, params)
     if limit is None:
         text += _limit(skip, _ALL_ROWS, params) if skip else ""
-        return DocumentStatement(collection, f"{text}\n  RETURN {row}", params.values, "documents", checked)
+        return DocumentStatement(collection, f"{text}\n  RETURN {row}", params.values, "documents")
     if projection is not None:
         sorted_by = ["_key", *[field.names[0] for field in order.fields if field.names]]
         row = f"[{row}, KEEP(d, {params.bind(sorted_by)})]"
     text += f"{_limit(skip, limit + 1, params)}\n  RETURN {row}"
     shape = PageShape(limit, order, projection, is_listing, after, skip)
-    return DocumentStatement(collection, text, params.values, shape, checked, skip + limit + 1)
+    return DocumentStatement(collection, text, params.values, shape)
 
 
 def find_one(
     selection: Selection, sort: Sequence[str] = (), projection: Projection | None = None, skip: int = 0
 ) -> DocumentStatement:
     """Return the statement for the first match; without a sort, for any."""
-    text, params, checked = _matching(selection)
+    text, params = _matching(selection)
     order = KeysetOrder(sort, None, by_uuid=not selection.where and not sort)
     if sort or skip:
         text += order.sort_clause(params)
     text += f"{_limit(skip, 1, params)}\n  RETURN {_row(selection, order.fields[: len(sort)], projection, params)}"
-    return DocumentStatement(selection.collection, text, params.values, "documents", checked, skip + 1)
+    return DocumentStatement(selection.collection, text, params.values, "documents")
 
 
 def count(selection: Selection) -> DocumentStatement:
     """Return the statement that counts the matches."""
-    text, params, checked = _matching(selection)
+    text, params = _matching(selection)
     text += "\n  COLLECT WITH COUNT INTO n\n  RETURN n"
-    return DocumentStatement(selection.collection, text, params.values, "count", checked)
+    return DocumentStatement(selection.collection, text, params.values, "count")
 
 
 def translate(selection: Selection) -> DocumentStatement:
     """Return the statement whose only row is the filter as the start of a query, for a client to continue."""
-    text, params, _ = _matching(selection)
+    text, params = _matching(selection)
     row = {"query": text, "params": params.values}
     return DocumentStatement(selection.collection, "RETURN @translation", {"translation": row}, "translation")
 
@@ -125,20 +115,20 @@ def update(change: DocumentUpdate) -> DocumentStatement:
 
 def update_where(selection: Selection, changes: bytes) -> DocumentStatement:
     """Return the statement that applies update operators, given as JSON, to the matches."""
-    text, params, checked = _matching(selection, is_write=True)
+    text, params = _matching(selection, is_write=True)
     text += f"\n  UPDATE d WITH {params.bind(msgspec.Raw(changes))} IN @@collection OPTIONS {{operators: true}}"
-    return DocumentStatement(selection.collection, text, params.values, "writes", checked)
+    return DocumentStatement(selection.collection, text, params.values, "writes")
 
 
 def delete_where(selection: Selection) -> DocumentStatement:
     """Return the statement that removes the matches."""
-    text, params, checked = _matching(selection, is_write=True)
+    text, params = _matching(selection, is_write=True)
     text += "\n  REMOVE d IN @@collection"
-    return DocumentStatement(selection.collection, text, params.values, "writes", checked)
+    return DocumentStatement(selection.collection, text, params.values, "writes")
 
 
-def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, BindParameters, Sequence[Condition]]:
-    """Return the loop over the matches `d`, its parameters, and the value of `DocumentStatement.checked`."""
+def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, BindParameters]:
+    """Return the loop over the matches `d`, and its parameters."""
     collection, where, matching = selection
     conditions = document_filters.parse_restrictive(where) if is_write else document_filters.parse(where)
     params = BindParameters({})
@@ -147,13 +137,7 @@ def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, Bin
     if is_write:
         text += filter_clauses(negated_intervals(selecting), params)
     params.values["@collection"] = collection.collection
-    if matching != "checked":
-        return text, params, ()
-    if is_write and (doubtful := [one for one in conditions if may_select_more([one])]):
-        # As part of the query, the check sees the version of each document that is written.
-        failure = f"FAIL(CONCAT(d._id, {params.bind(_AMBIGUOUS_WRITE)}))"
-        text += f"\n  FILTER {conjunction(by_elements(doubtful), params)} ? true : {failure}"
-    return text, params, conditions
+    return text, params
 
 
 def _limit(skip: int, rows: int, params: BindParameters) -> str:
@@ -162,7 +146,7 @@ def _limit(skip: int, rows: int, params: BindParameters) -> str:
 
 def _row(selection: Selection, sort: Sequence[SortField], projection: Projection | None, params: BindParameters) -> str:
     row = "d" if projection is None else projection.expression(params)
-    if not sort or selection.array_matching != "elements":
+    if not sort or selection.array_matching == "whole":
         return row
     has_array = conjunction([meets_array([field.names for field in sort])], params)
     return f"({has_array} ? FAIL({params.bind(_ARRAY_SORT)}) : {row})"

@@ -9,7 +9,6 @@ import msgspec
 from msgspec import Raw
 from msgspec.structs import replace
 
-from themis_server.coordinator.documents.array_warning import ArrayWarnings
 from themis_server.coordinator.documents.statements import DocumentStatement
 from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_manager import FirstResponse, WorkerWaiter
@@ -48,10 +47,9 @@ _decode_result: Final = msgspec.json.Decoder(_Result).decode
 class SearchRunner:
     """Runs searches. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, gateway: Gateway, forwarder: QueryForwarder, array_warnings: ArrayWarnings) -> None:
+    def __init__(self, gateway: Gateway, forwarder: QueryForwarder) -> None:
         self._gateway = gateway
         self._forwarder = forwarder
-        self._array_warnings = array_warnings
 
     async def run(
         self,
@@ -69,12 +67,10 @@ class SearchRunner:
         result = _decode_result(first.body)
         (row,), extra = result.results, result.extra
         warnings = [one for one in extra.warnings if not _is_about_missing_vector(one)]
-        if not row.total:
+        if not row.total and search.has_text:
             # Only now is a mistake likely enough to be worth more reads.
-            warnings += await self._array_warnings.after(statement, request, None)
-            if search.has_text:
-                check = replace(request_of(compile_field_check(search)), principal=principal)
-                warnings += await self._field_warnings(search, check, waiter)
+            check = replace(request_of(compile_field_check(search)), principal=principal)
+            warnings += await self._field_warnings(search, check, waiter)
         response = {
             "hits": row.hits,
             "total": row.total,

@@ -29,7 +29,7 @@ def compile_search(search: Search) -> DocumentStatement:
     filters = filter_clauses(document_filters.with_matching(conditions, matching), params)
     params.values["@collection"] = collection.collection
     text = _Compiler(search, filters, params.values).statement()
-    return DocumentStatement(collection, text, params.values, "documents", conditions if matching == "checked" else ())
+    return DocumentStatement(collection, text, params.values, "documents")
 
 
 def compile_field_check(search: Search) -> DocumentStatement:

@@ -11,7 +11,7 @@ from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
-from themis_server.query.values.timestamps import other_lengths, other_or_midnight_lengths
+from themis_server.query.values.timestamps import checked_lengths, other_or_midnight_lengths
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.expressions import ExpressionWriter
@@ -66,7 +66,8 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
         (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: short-circuiting would skip the second assignment.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        may_be_mixed = f"{again}.__class__ is str and len({again}) * len({other_again}) in MIXED_LENGTHS"
+        products = "MIXED_LENGTHS" if operator in ("==", "!=") else "ORDERED_LENGTHS"
+        may_be_mixed = f"{again}.__class__ is str and len({again}) * len({other_again}) in {products}"
         check = _timestamp_check(operator, again, other_again)
         plain = f"{may_be_mixed} and {check} or {again} {operator} {other_again}"
         return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
@@ -77,9 +78,9 @@ def _timestamp_check(operator: str, left: str, right: str) -> str:
     if operator in ("==", "!="):
         return f"check_equality(run, {left}, {right})"
     return (
-        f"check_timestamps(run, {left}, {right})"
+        f"check_time_order(run, {left}, {right})"
         if operator in ("<", ">=")
-        else f"check_timestamps(run, {right}, {left})"
+        else f"check_time_order(run, {right}, {left})"
     )
 
 
@@ -173,10 +174,9 @@ def _constant_kind(node: Node) -> str | None:
 
 def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant: Node) -> str:
     kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
-    lengths_of = other_lengths if operator in ("<", ">=") else other_or_midnight_lengths
-    if kind != "str" or (isinstance(constant, Literal) and not lengths_of(constant.value)):
+    if kind != "str" or (isinstance(constant, Literal) and not checked_lengths(operator, constant.value)):
         return _compare_as(write, kind, operator, value, other)
-    (value, again), lengths = _named(write, value), write.once(f"{lengths_of.__name__}({other})")
+    (value, again), lengths = _named(write, value), write.once(f"checked_lengths({operator!r}, {other})")
     tests = [lengths, f"{value}.__class__ is str"]
     if value != again:
         tests.reverse()  # the assignment must not be skipped

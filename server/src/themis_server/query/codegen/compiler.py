@@ -127,6 +127,7 @@ _BUILTINS: Final[dict[str, Any]] = {
     "PLAIN": arrays.PLAIN,
     "TIMESTAMP_LENGTHS": timestamps.TIMESTAMP_LENGTHS,
     "MIXED_LENGTHS": timestamps.MIXED_LENGTHS,
+    "ORDERED_LENGTHS": timestamps.ORDERED_LENGTHS,
     "checked_concatenation": checked_concatenation,
     "FORMATTED": frozenset({int, str}),
     "ORDERED": frozenset({int, float, str}),

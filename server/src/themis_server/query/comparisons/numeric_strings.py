@@ -1,7 +1,7 @@
 """Detects a number that is stored as a string and ordered against a number, for a warning and for `ordering_checks`.
 
-AQL orders by type first, so `"9.99" > 100` is true. That is correct AQL, but rarely intended. An ISO 8601 duration
-counts as a numeric string too: its number is its seconds.
+AQL orders by type first, so `"9" > 100` is true. That is correct AQL, but rarely intended. A decimal such as `"9.99"`
+or an ISO 8601 duration fails the comparison instead: see `values.text_encodings`.
 """
 
 from __future__ import annotations
@@ -20,7 +20,8 @@ from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
 from themis_server.query.values.order import compare
-from themis_server.query.values.timestamps import check_timestamps, is_date, midnights, misordered_ranges
+from themis_server.query.values.text_encodings import reject_text_number
+from themis_server.query.values.timestamps import check_time_order, is_date, midnights, misordered_ranges
 from themis_server.schema.durations import duration_seconds
 
 _CHARACTERS_SHOWN: Final = 40
@@ -29,11 +30,6 @@ _NUMERIC_STRINGS: Final = (("+", ":"), ("P-", "PT:"))
 """Bounds of the strings that begin with a sign, a point or a digit, and of the other durations."""
 _ALL_NUMBERS: Final = (True, "")
 """The values right below and right above all numbers."""
-
-
-def _by_value(operand: Any) -> int | float:
-    seconds = duration_seconds(operand) if operand.__class__ is str else None
-    return to_number(operand) if seconds is None else seconds
 
 
 def _holds_number(text: str) -> bool:
@@ -47,11 +43,17 @@ def check_ordering(run: Run, left: Any, right: Any) -> None:
     """
     text, number = (left, right) if left.__class__ is str else (right, left)
     if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
-        if not run.orders_by_value:
-            run.mismatch = text, number
-        run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
+        if run.checks_encodings:
+            reject_text_number(text, number)
+        _warn_of_mismatch(run, text, number)
     elif number.__class__ is str:
-        check_timestamps(run, left, right)
+        check_time_order(run, left, right)
+
+
+def _warn_of_mismatch(run: Run, text: str, number: Any) -> None:
+    if not run.orders_by_value:
+        run.mismatch = text, number
+    run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
 
 
 def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
@@ -63,7 +65,7 @@ def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:
         elif text is None and value.__class__ is str and _holds_number(value):
             text = value
         if number is not None and text is not None:
-            check_ordering(run, text, number)
+            _warn_of_mismatch(run, text, number)
             break
     return number, text
 
@@ -73,15 +75,14 @@ def describe_mismatch(text: str, number: object) -> str:
     if isinstance(number, str):
         return (
             f'the decimals "{text[:_CHARACTERS_SHOWN]}" and "{number[:_CHARACTERS_SHOWN]}" are strings, and are '
-            "ordered as text; use TO_NUMBER() on both, or store decimals as numbers"
+            "ordered as text; use TO_NUMBER() on both, or store decimals as numbers with `themis convert`"
         )
     other = "a range of numbers" if number == sys.float_info.max else f"the number {number}"
-    remedy = "use TO_NUMBER() on the string, or store the value as a number"
-    if not is_numeric_text(text):
-        remedy = "store durations as seconds, as connect does when it writes a typed document back"
+    kind = "decimal" if is_numeric_text(text) else "duration"
     return (
-        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other}, and every string is greater '
-        f"than every number; {remedy}"
+        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other} by its type, not by its value; store it '
+        f"as a number with `themis convert COLLECTION --{kind} ATTRIBUTE`"
+        + (", or compare its TO_NUMBER()" if kind == "decimal" else "")
     )
 
 
@@ -96,7 +97,7 @@ def compare_operands(run: Run, left: Any, right: Any) -> int:
         return order
     if text.__class__ is not str or number.__class__ not in NUMBERS or not _holds_number(text):
         return by_type
-    order = compare(_by_value(left), _by_value(right)) if run.orders_by_value else by_type
+    order = compare(to_number(left), to_number(right)) if run.orders_by_value else by_type
     if order != by_type or not run.orders_by_value:  # an error should name values for which the two orders differ
         run.mismatch = text, number
     return order
@@ -174,6 +175,8 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
     """Return the values to warn of that an index range with these bounds leaves out."""
     if high is not None and high.warns and high.value.__class__ in NUMBERS:
         return TypeMismatch(high.value, _NUMERIC_STRINGS)
+    if low is not None and low.warns and low.value.__class__ in NUMBERS and high is not None and high.value == "":
+        return TypeMismatch(low.value, _NUMERIC_STRINGS)  # a later IS_NUMBER has ended the range
     if (
         low is not None
         and (others := misordered_ranges(low.value, with_prefixes=not low.is_open))

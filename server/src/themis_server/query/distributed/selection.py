@@ -51,21 +51,19 @@ def select(selection: Selection, pairs: Sequence[Pair], on_planned: Callable[[],
     params = {f"p{at}": value for at, value in enumerate(_decode_params(selection.params))}
     params["@c"] = selection.collection
     store = cast(Store, _Candidates(selection.namespace, pairs))
-    run = Run(store, now_ms=0, random=_UNUSED_RANDOM, fails_on_warning=True)
+    run = Run(store, now_ms=0, random=_UNUSED_RANDOM, fails_on_warning=True, checks_encodings=True)
     plan = plan_query(Statement(selection.text, params, rules=_RULES, is_inline=True, is_from_plan=True), run)
     if not plan.can_inline:
         raise NeedsWorker
     on_planned()
     selected = set(plan.program(run, params))
-    if run.mismatch is not None:  # IN_RANGE does not warn of it
-        raise NeedsWorker
     return [DocumentReader.key(uuid, stored) in selected for uuid, stored in pairs]
 
 
 def compile_predicate(sent: SentPredicate, namespace: str) -> Predicate:
-    """Return the test of a value. Like every predicate of a row mask, it neither warns nor fails."""
+    """Return the test of a value. Like every predicate of a row mask, it never warns."""
     params = {f"p{at}": value for at, value in enumerate(_decode_params(sent.values.encode()))}
-    run = Run(cast(Store, _Candidates(namespace, ())), now_ms=0, random=_UNUSED_RANDOM)
+    run = Run(cast(Store, _Candidates(namespace, ())), now_ms=0, random=_UNUSED_RANDOM, checks_encodings=True)
     program = plan_query(
         Statement(sent.text, {**params, "values": [None]}, rules=_RULES, is_from_plan=True), run
     ).program

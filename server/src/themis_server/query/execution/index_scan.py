@@ -16,9 +16,12 @@ from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
     SPANS_MAX,
     Index,
+    ScanOrder,
     Span,
+    Ties,
     parse_field,
 )
+from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.comparisons.intervals import Bound, Lookup, spans_of
 from themis_server.query.comparisons.numeric_strings import (
@@ -36,7 +39,14 @@ from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
-from themis_server.query.values.timestamps import check_equality, is_date, other_lengths, other_spellings
+from themis_server.query.values.text_encodings import with_any_offset
+from themis_server.query.values.timestamps import (
+    check_equality,
+    check_time_order,
+    is_date,
+    other_lengths,
+    other_spellings,
+)
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import attributes, exact_json
 from themis_server.storage.pages import Pair, paged
@@ -60,6 +70,8 @@ UNROUTED: Final = "gave up the routed lookup for the local index of every shard"
 FULL_SCAN_OF_REST: Final = "fell back to a full scan for the remaining rows"
 _EQUAL_FIELDS: Final = -1
 """Stands for the leading fields of an index, among those that were probed for mistyped values."""
+_TIME_ENCODINGS: Final = -2
+_TIME_SAMPLE_SIZE: Final = 4
 _NO_SELECTION: Final = nullcontext()
 
 
@@ -272,8 +284,9 @@ class IndexScanner:
             doubtful += mismatch.spans(index, equal) or ()
         for others in _counterparts(equal):
             doubtful += spans_of(index, others, None, None) or ()
-        if doubtful:
+        if doubtful or self._time_window(low, high):
             self.in_one_round(lambda other: other.count(lookups))
+        self._check_time_encodings(index, equal, low, high)
         count_entries = partial(self.count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
@@ -286,6 +299,7 @@ class IndexScanner:
         Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
         """
         self._check_equal_timestamps(index, equal)
+        self._check_time_encodings(index, equal, low, high)
         if self.run.seeks_mismatch and not self._seek_mismatch(index, equal, low, high):
             return False
         field = index.number, len(equal)
@@ -303,6 +317,35 @@ class IndexScanner:
             operands = field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
             check_ordering(self.run, *(operands[::-1] if is_date(mismatch.bound) else operands))
         return True
+
+    def _time_window(self, low: Bound | None, high: Bound | None) -> tuple[str, str] | None:
+        return with_any_offset(low and low.value, high and high.value) if (low or high) and not self._route else None
+
+    def _check_time_encodings(
+        self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None
+    ) -> None:
+        """Fail if the first times in or near a range have an offset, by which the range may leave them out.
+
+        No span tells such entries from others, so this is a sample. It is of the earliest, which were written first.
+        """
+        if (index.number, _TIME_ENCODINGS) in self._checked or (window := self._time_window(low, high)) is None:
+            return
+        self._checked.add((index.number, _TIME_ENCODINGS))
+        store, prefix = self.run.store, [values[:1] for values in equal]
+        while isinstance(store, TrackingStore):  # no result depends on it, so it must cause no conflict
+            store = store.base
+        if not (spans := [one for one in spans_of(index, prefix, *map(Bound, window)) or () if one != OVERFLOW_SPAN]):
+            return
+        fixed_bytes = sum([len(encode_sortable(values[0])) for values in prefix])
+        order = ScanOrder((fixed_bytes,) * len(spans), (False,), _TIME_SAMPLE_SIZE, Ties.SPLIT)
+        batches = store.ordered_index_scan(self.collection, [(index.number, spans)], order) or ()
+        field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)
+        for _, stored in islice(chain.from_iterable(filter(None, batches)), _TIME_SAMPLE_SIZE):
+            found = field_value(field, dict(zip(index.attributes, read.row(stored), strict=True)))
+            if low is not None:
+                check_time_order(self.run, *((low.value, found) if low.is_open else (found, low.value)))
+            if high is not None:
+                check_time_order(self.run, *((found, high.value) if high.is_open else (high.value, found)))
 
     def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:
         """Set `Run.mismatch`, if a write needs it, as a full scan would. Returns False if only such a scan can."""

@@ -22,7 +22,7 @@ from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.commit.retries import Conflict, too_many_writes
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.documents.scan import parse_key, uuid_of
-from themis_server.query.errors import MisorderedWriteError, Number, QueryError, Refusal, RefusedWriteError
+from themis_server.query.errors import MisorderedError, Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.execution.new_keys import (
     derived_key,
     generate_key_values,
@@ -320,7 +320,7 @@ class Writer:
                 raise QueryError(Number.DOCUMENT_NOT_FOUND, f'{self.collection.name} has no document "{pending.key}"')
             made = pending.made = pending.make(old)
         except QueryError as error:
-            if not self.options.ignore_errors or isinstance(error, MisorderedWriteError):
+            if not self.options.ignore_errors or isinstance(error, MisorderedError):
                 raise
             pending.failed = True
             return False

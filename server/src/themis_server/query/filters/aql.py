@@ -81,6 +81,8 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     if required == "string" and cast_operand(operand, "interval") != operand:
         # No number lies between two strings, unless the attribute is an interval and so they are cast.
         return f"((IS_STRING({field}) || IN_RANGE({field}, {_ALL_DURATIONS}, true, true)) && {text})"
+    if required == "number":  # in this order, the comparison meets a number that is stored as a string
+        return f"({text} && IS_NUMBER({field}))"
     return text if required is None else f"(IS_{required.upper()}({field}) && {text})"
 
 

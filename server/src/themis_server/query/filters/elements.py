@@ -20,32 +20,21 @@ from themis_server.query.filters.conditions import (
 )
 from themis_server.query.filters.matcher import Matcher
 
-ArrayMatching = Literal["elements", "whole", "checked"]
-"""`checked` selects what `whole` does, and reports where `elements` would differ."""
+ArrayMatching = Literal["elements", "whole"]
 
 _NEVER_ARRAYS: Final = ("_key", "_id", "_rev", "_from", "_to")
 _POSITIVE: Final = {"!=": "==", "NOT IN": "IN"}
 _MATCH_ELEMENTS: Final = frozenset({"==", "IN", *RANGES, "$regex", "$icontains", "$startsWith"})
 
 
+def array_matching_of(requested: object) -> ArrayMatching:
+    """Return what a request's `array_matching` stands for. Some clients spell out the default as `checked`."""
+    return "whole" if requested == "whole" else "elements"
+
+
 def by_elements(conditions: Sequence[Condition]) -> list[Condition]:
     """Return conditions that select what MongoDB selects with the given ones."""
     return [_rewrite(condition, is_document=True) for condition in conditions]
-
-
-def may_select_more(conditions: Sequence[Condition]) -> bool:
-    """Whether conditions may select a document that they do not select `by_elements`."""
-    return any(map(_may_select_more, conditions))
-
-
-def _may_select_more(condition: Condition) -> bool:
-    if by_elements([condition]) == [condition]:
-        return False
-    if isinstance(condition, Junction):
-        return condition.operator == "!" or may_select_more(condition.operands)
-    if isinstance(condition, Comparison):
-        return condition.operator in _POSITIVE or (len(condition.names) > 1 and _matches_missing(condition))
-    return True
 
 
 def meets_array(paths: Sequence[Sequence[str]]) -> Condition:

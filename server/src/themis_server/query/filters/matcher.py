@@ -34,6 +34,7 @@ from themis_server.query.values.canonical import Converter, converter
 from themis_server.query.values.letter_case import lower_case
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
+from themis_server.query.values.text_encodings import reject_misordered_time, reject_text_number
 from themis_server.schema.sql_types import cast_operand
 
 _REGEX_SECONDS_MAX: Final = 1.0
@@ -45,7 +46,7 @@ _Test = Callable[[Any], bool]
 
 
 class Matcher:
-    """Compiled conditions, for one thread at a time. Methods raise `QueryError` if a `$regex` takes too long."""
+    """Compiled conditions, for one thread at a time. Methods raise `QueryError` as a query would."""
 
     def __init__(self, conditions: Sequence[Condition], collection: Collection | None = None) -> None:
         """With the `collection` of the documents, its references match in every spelling."""
@@ -168,6 +169,10 @@ def _comparison_test(condition: Comparison) -> _Test:
 
         def is_in_range(document: Any) -> bool:
             found = member_at(document, names)
+            if found.__class__ is str and required == "number":
+                reject_text_number(found, value)
+            elif found.__class__ is str and required == "string":
+                reject_misordered_time(*((found, value) if sign in ("<", ">=") else (value, found)))
             return TYPES[found.__class__] == required and holds(compare(found, value), 0)
 
         return is_in_range

@@ -8,13 +8,12 @@ from typing import Any, Final
 
 from themis_server import __version__
 from themis_server.query.commit.retries import needs_revisions
-from themis_server.query.comparisons.numeric_strings import compare_operands
+from themis_server.query.comparisons.numeric_strings import check_ordering, compare_operands
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.arguments import to_integer, warn_invalid, warn_not_array
 from themis_server.query.functions.registry import FUNCTIONS, function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_bool, to_string
-from themis_server.query.values.timestamps import check_timestamps
 from themis_server.storage import exact_json
 
 _SLEEP_SECONDS_MAX: Final = 60
@@ -43,9 +42,9 @@ def first_document(run: Run, value: Any, *values: Any) -> Any:
 @function("IN_RANGE", examples={"IN_RANGE(3, 3, 5, true, true)": "true", "IN_RANGE(3, 3, 5, false, true)": "false"})
 def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, includes_high: Any) -> Any:
     """Return whether a value of any type lies between `low` and `high`; each bound can be inclusive."""
-    if value.__class__ is str:
-        check_timestamps(run, *((value, low) if includes_low else (low, value)))
-        check_timestamps(run, *((high, value) if includes_high else (value, high)))
+    if value.__class__ is str or low.__class__ is str or high.__class__ is str:
+        check_ordering(run, *((value, low) if includes_low else (low, value)))
+        check_ordering(run, *((high, value) if includes_high else (value, high)))
     above, below = compare_operands(run, value, low), compare_operands(run, value, high)
     return (above > 0 or (above == 0 and to_bool(includes_low))) and (
         below < 0 or (below == 0 and to_bool(includes_high))

@@ -27,6 +27,7 @@ Evaluator: TypeAlias = Callable[[Mapping[str, Any]], Any]
 class _SilentRun:
     """Takes the place of a `Run`. It has no clock, randomness or store, and nobody to warn."""
 
+    checks_encodings: Final = False
     orders_by_value: Final = False
     mismatch: object = None
     """Comparisons set it; no index entry depends on it."""

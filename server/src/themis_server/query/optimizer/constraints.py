@@ -220,8 +220,8 @@ class PredicateAnalyzer:
 
     def _bound(self, subject: Node, operator: str, value: Node, includes: Node) -> Disjunction:
         if isinstance(includes, Literal) and isinstance(includes.value, bool):
-            return self._relate(subject, operator + "=" * includes.value, value)
-        return self._lossy(self._relate(subject, operator + "=", value))
+            return self._relate(subject, operator + "=" * includes.value, value, warns=True)
+        return self._lossy(self._relate(subject, operator + "=", value, warns=True))
 
     # Comparisons
 

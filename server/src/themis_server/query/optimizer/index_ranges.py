@@ -201,7 +201,7 @@ def _match(index: Index, terms: Conjunction) -> IndexRange | None:
     for field in fields:
         found = _terms_on(field, terms)
         if (equality := _equality(found)) is None:
-            restrictions = tuple([_restriction(term) for term in found if term.element == found[0].element])
+            restrictions = tuple(_restrictions([term for term in found if term.element == found[0].element]))
             break
         equal.append(_without_excluded(equality, found))
     if not equal and not restrictions:
@@ -222,8 +222,12 @@ def _without_excluded(equality: Term, terms: Sequence[Term]) -> Term:
     return equality._replace(value=Expansion(equality.value, where=joined("&&", tests)))
 
 
-def _restriction(term: Term) -> Restriction:
-    return Restriction(operator=term.operator, value=term.value, warns=term.warns and not term.element)
+def _restrictions(terms: Iterable[Term]) -> Iterator[Restriction]:
+    """No comparison warns after a term that excludes strings, as IS_NUMBER does."""
+    meets_strings = True
+    for term in terms:
+        yield Restriction(term.operator, term.value, warns=term.warns and not term.element and meets_strings)
+        meets_strings &= not (term.operator == "<" and isinstance(term.value, Literal) and term.value.value == "")
 
 
 def _terms_on(field: Field, terms: Iterable[Term]) -> list[Term]:

@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.comparisons.numeric_strings import describe_mismatch
-from themis_server.query.errors import MisorderedWriteError, Number, QueryError
+from themis_server.query.errors import MisorderedError, Number, QueryError
 from themis_server.query.optimizer import Optimizer
 from themis_server.query.planner.steps import Block, Parameter, Scan
 from themis_server.query.run import Run
@@ -86,7 +86,7 @@ def _hidden_from_indexes(node: Node) -> Node:
 
 def _misordered_write(run: Run) -> QueryError:
     assert run.mismatch is not None
-    return MisorderedWriteError(
+    return MisorderedError(
         Number.INVALID_ARITHMETIC_VALUE,
         f"a write depends on a comparison in which {describe_mismatch(*run.mismatch)}. "
         "If you mean that order, give the AQL write OPTIONS {compareByType: true}",

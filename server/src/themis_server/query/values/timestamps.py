@@ -1,7 +1,7 @@
 """The warnings for two spellings of a time that are compared with each other.
 
-Timestamps are strings, and `00.000000000Z` is less than `00.000Z`. The SDKs' `sortable` format has nine digits, and the
-date functions return three. `connect` writes nine only where three would lose some, which matters within a millisecond.
+Timestamps are strings, and `00.000000000Z` is less than `00.000Z`. The date functions return three digits, and the
+SDKs write nine only where three would lose some, which matters within a millisecond.
 A time without a zone is less than the same time with `Z`, and a date is less than its midnight.
 """
 
@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from typing import Any, Final
 
 from themis_server.query.errors import Number, WarningSink
+from themis_server.query.values.text_encodings import OTHER_TIME_PRODUCTS, other_time_lengths, reject_misordered_time
 
 _TIMESTAMP: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(?:\d{6})?Z?", re.ASCII)
 _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
@@ -28,6 +29,8 @@ MIXED_LENGTHS: Final = frozenset(
     [one * other for one in _OTHER_LENGTHS for other in _OTHER_LENGTHS[one]] + [_DATE_END * one for one in _SHORT]
 )
 """The products of the lengths of two strings that are worth checking."""
+ORDERED_LENGTHS: Final = MIXED_LENGTHS | OTHER_TIME_PRODUCTS
+"""The same for `check_time_order`."""
 
 
 def other_lengths(value: Any) -> tuple[int, ...]:
@@ -49,6 +52,14 @@ def other_or_midnight_lengths(value: Any) -> tuple[int, ...]:
     return _SHORT if is_date(value) else other_lengths(value)
 
 
+def checked_lengths(operator: str, constant: Any) -> frozenset[int]:
+    """Return the lengths of the strings whose comparison with a constant needs a check."""
+    if constant.__class__ is not str or len(constant) < _DATE_END:
+        return frozenset()
+    spellings = other_lengths(constant) if operator in ("<", ">=") else other_or_midnight_lengths(constant)
+    return frozenset(spellings) if operator in ("==", "!=") else other_time_lengths(constant).union(spellings)
+
+
 def midnights(date: str) -> tuple[str, str]:
     """Return the start of a day without and with a zone."""
     return f"{date}{_MIDNIGHT}", f"{date}{_MIDNIGHT}Z"
@@ -59,6 +70,13 @@ def split_instant(value: Any) -> tuple[str, str] | None:
     if not other_lengths(value) or value[-1] != "Z":
         return None
     return value[:_MILLISECONDS_END], value[_MILLISECONDS_END:-1] or _NO_FINER_DIGITS
+
+
+def check_time_order(run: WarningSink, left: Any, right: Any) -> None:
+    """Like `check_timestamps`, for the operands of a comparison, which fails at a time in another encoding."""
+    if run.checks_encodings and left.__class__ is right.__class__ is str:
+        reject_misordered_time(left, right)
+    check_timestamps(run, left, right)
 
 
 def check_timestamps(run: WarningSink, left: Any, right: Any) -> None:
@@ -179,7 +197,7 @@ def _warn_of_digits(run: WarningSink, short: str, long: str) -> None:
         return
     run.warn(
         Number.INVALID_DATE_VALUE,
-        f'the timestamp "{long}" has nine fractional digits (datetimes="sortable") and is compared as a string with '
-        f'"{short}", which has three, so equal times differ; write both with connect or datetimes="milliseconds", '
-        "or compare their DATE_TIMESTAMP()",
+        f'the timestamp "{long}" has nine fractional digits and is compared as a string with '
+        f'"{short}", which has three, so equal times differ; rewrite it with `themis convert COLLECTION '
+        "--datetime ATTRIBUTE`, or compare their DATE_TIMESTAMP()",
     )

@@ -17,7 +17,7 @@ from themis_server.query.store import TransactionLimits
 
 pytestmark = pytest.mark.medium
 
-FEES = {"low": 7, "high": 80, "higher": 90, "highest": 99, "text": "7.50", "large": "75.00"}
+FEES = {"low": 7, "high": 80, "higher": 90, "highest": 99, "text": "8", "large": "75"}
 ALL = "FOR f IN fees"
 HIGH = f"{ALL} FILTER f.fee > 50"
 REMOVE = "REMOVE f IN fees $options"
@@ -53,7 +53,7 @@ WRONG = [
     f"RETURN [50][* RETURN ({ALL} FILTER f.fee > CURRENT {REMOVE})]",
     f"FOR f IN OUTBOUND 'fees/low' links FILTER f.fee > 50 {REMOVE}",
     "FOR f IN 0..1 INBOUND 'fees/text' links PRUNE f.fee < 50 INSERT {name: f.name} INTO log $options",
-    "INSERT {high: '7.50' > 50} INTO log $options",
+    "INSERT {high: '8' > 50} INTO log $options",
     "UPSERT FILTER CURRENT.name == 'text' && CURRENT.fee > 50 INSERT {} UPDATE {seen: true} IN fees $options",
     "UPSERT {_key: 'text'} INSERT {} UPDATE {fee: OLD.fee > 50 ? 50 : OLD.fee} IN fees $options",
 ]
@@ -90,9 +90,11 @@ def store(request):
 
 @pytest.mark.parametrize("text", WRONG)
 def test_a_write_that_depends_on_the_order_of_types_needs_the_option(store, text):
+    if "'50'" in text:  # two strings count as numbers only if one has a decimal point
+        rows("UPDATE 'text' WITH {fee: '7.50'} IN fees", store)
     before = deepcopy(store.stored)
 
-    with pytest.raises(QueryError, match=r'"(7.50|50)".*TO_NUMBER.*compareByType') as raised:
+    with pytest.raises(QueryError, match=r'"(8|7.50|50)".*TO_NUMBER.*compareByType') as raised:
         rows(text.replace("$options", "OPTIONS {ignoreErrors: true}"), store)
 
     assert raised.value.number == Number.INVALID_ARITHMETIC_VALUE
@@ -108,6 +110,7 @@ def test_a_write_that_is_right_in_both_orders_is_made(store, text, removed):
 
 
 def test_a_decimal_bound_that_is_sent_as_a_string_removes_no_smaller_decimal(store):
+    rows("UPDATE 'text' WITH {fee: '7.50'} IN fees", store)
     statement = statements.delete_where(statements.Selection(QualifiedName("default", "fees"), {"fee": {"$gt": "50"}}))
     with pytest.raises(QueryError, match=r'"7.50" and "50" are strings'):
         run_query(statement.text, store, statement.params)
@@ -122,7 +125,7 @@ def test_a_decimal_bound_that_is_sent_as_a_string_removes_no_smaller_decimal(sto
 @pytest.mark.parametrize("low", ["f.fee < 50", "IN_RANGE(f.fee, 0, 50, true, true)", "f.past[*] ANY < 50"])
 def test_a_string_outside_the_range_of_a_later_lookup_is_found(low, use, scatters):
     store = ShardedStore()
-    fees = ["7.50" if n == 3 else 7 for n in range(200)]
+    fees = ["8" if n == 3 else 7 for n in range(200)]
     store.create("fees", [{"_key": f"f{n}", "payer": n, "fee": fee, "past": [fee]} for n, fee in enumerate(fees)])
     store.create("log")
     store.index("fees", "payer", "past[*]" if "past" in low else "fee")

@@ -156,7 +156,7 @@ public final class SearchOptions {
   }
 
   /**
-   * How the filter matches arrays. Default: checked.
+   * How the filter matches arrays. Default: elements.
    *
    * @return the value, or null if unset
    */
@@ -405,7 +405,7 @@ public final class SearchOptions {
     }
 
     /**
-     * How the filter matches arrays. Default: checked.
+     * How the filter matches arrays. Default: elements.
      *
      * @param arrayMatching the value
      * @return this builder

@@ -153,7 +153,7 @@ public final class VectorSearchOptions {
   }
 
   /**
-   * How the filter matches arrays. Unless it is {@code elements}, they compare as a whole.
+   * How the filter matches arrays. Default: elements.
    *
    * @return the value, or null if unset
    */
@@ -297,7 +297,7 @@ public final class VectorSearchOptions {
     }
 
     /**
-     * How the filter matches arrays. Unless it is {@code elements}, they compare as a whole.
+     * How the filter matches arrays. Default: elements.
      *
      * @param arrayMatching the value
      * @return this builder

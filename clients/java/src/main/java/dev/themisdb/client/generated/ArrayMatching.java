@@ -6,10 +6,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * How a filter matches arrays. {@code elements} is recommended: as in MongoDB, a comparison also
- * matches an element, and a path continues into arrays. {@code whole} compares an array as one
- * value. {@code checked} selects what {@code whole} does, but a find or count warns if {@code
- * elements} would differ, and a write fails at a document that only {@code whole} selects.
+ * How a filter matches arrays. With {@code elements}, as in MongoDB, a comparison also matches an
+ * element, and a path continues into arrays. {@code whole} compares an array as one value. {@code
+ * checked} is a synonym of {@code elements}.
  */
 public enum ArrayMatching {
   /** {@code elements}. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     namespace; null if absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
  *     Default: 5000; null if absent
- * @param arrayMatching how the filter matches arrays. Default: checked; null if absent
+ * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
  * @param skip the number of matches to leave out first, counted from {@code after}. Default: 0;
  *     null if absent
  * @param projection instead of {@code fields}: by path, 1 to include it, 0 to exclude it, or a
@@ -68,7 +68,7 @@ public record DocumentRead(
    *     namespace; null if absent
    * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
    *     Default: 5000; null if absent
-   * @param arrayMatching how the filter matches arrays. Default: checked; null if absent
+   * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
    * @param skip the number of matches to leave out first, counted from {@code after}. Default: 0;
    *     null if absent
    * @param projection instead of {@code fields}: by path, 1 to include it, 0 to exclude it, or a

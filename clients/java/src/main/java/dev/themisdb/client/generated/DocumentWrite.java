@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param model for {@code update}, the model of a collection that {@code upsert} creates. Default:
  *     document; null if absent
- * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default: checked;
- *     null if absent
+ * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
+ *     elements; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DocumentWrite(
@@ -54,7 +54,7 @@ public record DocumentWrite(
    * @param model for {@code update}, the model of a collection that {@code upsert} creates.
    *     Default: document; null if absent
    * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
-   *     checked; null if absent
+   *     elements; null if absent
    */
   public DocumentWrite {
     Objects.requireNonNull(op, "op");

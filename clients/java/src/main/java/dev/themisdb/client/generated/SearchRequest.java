@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param synonyms groups of equivalent words or phrases; null if absent
  * @param stopWords words of the query to ignore; null if absent
  * @param filter the conditions, as for {@code find}. Default: all documents; null if absent
- * @param arrayMatching how the filter matches arrays. Default: checked; null if absent
+ * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
  * @param facets the paths whose values to count among all matches. An array counts once for each
  *     distinct element; null if absent
  * @param facetLimit the number of most frequent values of each facet. Default: 10; null if absent
@@ -99,7 +99,7 @@ public record SearchRequest(
    * @param synonyms groups of equivalent words or phrases; null if absent
    * @param stopWords words of the query to ignore; null if absent
    * @param filter the conditions, as for {@code find}. Default: all documents; null if absent
-   * @param arrayMatching how the filter matches arrays. Default: checked; null if absent
+   * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
    * @param facets the paths whose values to count among all matches. An array counts once for each
    *     distinct element; null if absent
    * @param facetLimit the number of most frequent values of each facet. Default: 10; null if absent

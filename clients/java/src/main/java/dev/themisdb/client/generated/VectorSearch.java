@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the collection's namespace. Default: {@code default}; null if absent
  * @param textAttributes several attributes for the full-text search, instead of {@code
  *     text_attribute}. Their BM25 scores are added; null if absent
- * @param arrayMatching how the filter matches arrays. Unless it is {@code elements}, they compare
- *     as a whole; null if absent
+ * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record VectorSearch(
@@ -79,8 +78,7 @@ public record VectorSearch(
    * @param namespace the collection's namespace. Default: {@code default}; null if absent
    * @param textAttributes several attributes for the full-text search, instead of {@code
    *     text_attribute}. Their BM25 scores are added; null if absent
-   * @param arrayMatching how the filter matches arrays. Unless it is {@code elements}, they compare
-   *     as a whole; null if absent
+   * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
    */
   public VectorSearch {
     embedding = List.copyOf(embedding);
