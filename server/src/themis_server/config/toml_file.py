@@ -1,9 +1,9 @@
-"""Reads the TOML configuration file leniently and locates settings in it for error messages."""
+"""Reads the TOML configuration file and locates settings in it for error messages."""
 
 from __future__ import annotations
 
 import codecs
-import json
+import io
 import re
 import tomllib
 from pathlib import Path
@@ -14,10 +14,9 @@ from themis_server.config.errors import ConfigError
 __all__ = ["LineFinder", "read_toml"]
 
 _BYTES_MAX: Final = 1 << 20
-_ASSIGNMENT: Final = re.compile(r"\s*([\w.\"'-]+)\s*=\s*(.*?)\s*")
-_COMMENT: Final = re.compile(r"\s+#.*")
-
-_OPENING: Final = ("", "#", '"', "'", "[", "{")
+_SYNTAX: Final = (
+    'text needs straight quotes, as in level = "info", true and false are lowercase, and no space is non-breaking'
+)
 
 
 class LineFinder:
@@ -59,9 +58,9 @@ def read_toml(file: Path) -> tuple[dict[str, Any], LineFinder]:
         raise ConfigError([f"{file}: is too large for a configuration file (limit {_BYTES_MAX} bytes)"])
     text = _decode(file, content)
     try:
-        return _parse(text), LineFinder(file, text)
+        return tomllib.loads(text), LineFinder(file, text)
     except tomllib.TOMLDecodeError as error:
-        raise ConfigError([f"{file}: is not TOML: {error}"]) from error
+        raise ConfigError([f"{file}: is not TOML: {error}; {_SYNTAX}"]) from error
     except RecursionError as error:
         raise ConfigError([f"{file}: is nested too deeply"]) from error
 
@@ -69,35 +68,10 @@ def read_toml(file: Path) -> tuple[dict[str, Any], LineFinder]:
 def _decode(file: Path, content: bytes) -> str:
     wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     try:
-        return content.decode("utf-16" if wide else "utf-8-sig")
+        return io.TextIOWrapper(io.BytesIO(content), "utf-16" if wide else "utf-8-sig").read()
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
         raise ConfigError([f"{file}:{line}: is not UTF-8 text; save the file as UTF-8"]) from error
-
-
-def _parse(text: str) -> dict[str, Any]:
-    """Parse TOML, tolerating common mistakes: `level = info`, `fsync = True`, non-breaking spaces."""
-    try:
-        return tomllib.loads(text)
-    except tomllib.TOMLDecodeError:
-        try:
-            return tomllib.loads("\n".join(map(_repair_line, text.splitlines())))
-        except tomllib.TOMLDecodeError:
-            pass
-        raise  # report the error in the original text
-
-
-def _repair_line(line: str) -> str:
-    """Quote the value of a line that is not valid TOML, if it is unquoted."""
-    found = _ASSIGNMENT.fullmatch(line)
-    if found is None:
-        return line
-    try:
-        tomllib.loads(line)
-    except tomllib.TOMLDecodeError:
-        key, value = found.groups()
-        return f"{key} = {value if value[:1] in _OPENING else json.dumps(_COMMENT.sub('', value))}"
-    return line
 
 
 def _quotable(name: str) -> str:

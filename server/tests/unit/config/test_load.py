@@ -161,20 +161,20 @@ def test_all_invalid_values_are_reported_together(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
-def test_a_file_is_read_as_people_type_and_save_it(tmp_path: Path, encoding: str, end: str) -> None:
+def test_a_file_is_read_as_people_save_it(tmp_path: Path, encoding: str, end: str) -> None:
     lines = [
         "[node]",
-        "data_dir = /var/lib/themis  # without quotes",
-        "id = “db1”",
+        'data_dir = "/var/lib/themis"  # für Daten',
+        'id = "db1"',
         "[http]",
-        'port\u00a0= "9000"',
-        "cors_origins = https://a.example, https://b.example",
+        'port = "9000"',
+        'cors_origins = "https://a.example, https://b.example"',
         "[raft]",
-        "fsync = False",
+        "fsync = false",
         "[log]",
-        "level = INFO",
+        'level = "INFO"',
         "[limits]",
-        "drain_timeout_s = 1min",
+        'drain_timeout_s = "1min"',
         'body_bytes_max = "2MiB"',
     ]
     file = tmp_path / "themis.toml"
@@ -188,8 +188,16 @@ def test_a_file_is_read_as_people_type_and_save_it(tmp_path: Path, encoding: str
     assert (config.limits.drain_timeout_s, config.limits.body_bytes_max) == (60, 2 << 20)
 
 
-def test_an_invalid_unquoted_value_is_reported_with_its_line(tmp_path: Path) -> None:
-    file = written(tmp_path, "[log]\nlevel = loud\n")
+@pytest.mark.parametrize("line", ["level = info", "level = “info”", 'level\u00a0= "info"', "fsync = False"])
+def test_a_line_that_is_not_toml_is_reported_with_the_remedy(tmp_path: Path, line: str) -> None:
+    problem = problems(written(tmp_path, f"[log]\n{line}\n"))
+
+    assert "(at line 2, column" in problem
+    assert "text needs straight quotes" in problem
+
+
+def test_an_invalid_value_is_reported_with_its_line(tmp_path: Path) -> None:
+    file = written(tmp_path, '[log]\nlevel = "loud"\n')
 
     assert problems(file) == (
         f"log.level ({file}:2): 'loud' is not allowed; expected one of debug, error, info, warning"
