@@ -1,10 +1,9 @@
-"""The vectors: made by one program, and right by the judgement of a hash library that had no part in making them."""
+"""The vectors: made by one program, and right when computed in another way."""
 
 from __future__ import annotations
 
 import itertools
 import json
-import random
 import shutil
 import uuid
 from bisect import bisect_left
@@ -15,10 +14,9 @@ from typing import Any
 import pytest
 import xxhash
 
-from tools.vectors import names, rings, xxh64
+from tools.vectors import names, rings
 from tools.vectors.__main__ import VECTORS, main, suites
 from tools.vectors.vector import Suite, expect
-from tools.vectors.xxh64 import xxh64 as reference
 
 RULES = ("urn", "hash", "ring", "etag", "version", "name")
 
@@ -97,14 +95,6 @@ def test_every_uuid_of_a_name_agrees_with_the_standard_library() -> None:
         assert str(uuid.uuid5(uuid.UUID(names.NAMESPACE), f'["{text}"]')) == expected["uuid"], expected["name"]
 
 
-def test_the_reference_agrees_with_xxhash_on_all_lengths_and_seeds() -> None:
-    source = random.Random(64)
-    for length in [*range(140), 1000, 4096]:
-        data = source.randbytes(length)
-        for seed in (0, 1, 2**64 - 1):
-            assert reference(data, seed) == xxhash.xxh64_intdigest(data, seed=seed), (length, seed)
-
-
 def test_the_awkward_cases_are_there() -> None:
     """What goes wrong in practice must be among the vectors; a generator that lost one would still be green."""
     hashes = [expected for _, _, expected in hashed("hash")]
@@ -143,10 +133,9 @@ def test_a_signed_comparison_would_be_found() -> None:
 
 
 def test_a_wrong_reference_would_be_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Planted fault: with one prime changed the program makes other files, and they disagree with xxhash."""
-    monkeypatch.setattr(xxh64, "_PRIME_5", 0x27D4EB2F165667C7)
+    """Planted fault: with another seed the program makes other files."""
+    monkeypatch.setattr(rings, "xxh64_intdigest", lambda data: xxhash.xxh64_intdigest(data, seed=1))
     assert main(["--check"]) == 1
-    assert reference(b"abc") != xxhash.xxh64_intdigest(b"abc")
 
 
 def test_a_changed_file_is_found(tmp_path: Path) -> None:

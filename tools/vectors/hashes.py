@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from xxhash import xxh64_intdigest
+
 from tools.vectors.samples import sample_bytes, sample_uuids
 from tools.vectors.vector import Suite, Vector, expect
-from tools.vectors.xxh64 import xxh64
 
 __all__ = ["suite"]
 
@@ -72,7 +73,7 @@ def _searched_keys() -> Iterator[Vector]:
     }
     for index in range(1 << 16):
         uuid = f"00000000-0000-4000-8000-{index:012x}"
-        value = xxh64(uuid.encode())
+        value = xxh64_intdigest(uuid.encode())
         for name in [name for name, is_wanted in wanted.items() if is_wanted(value)]:
             del wanted[name]
             yield expect(name, "key_hash", {"uuid": uuid}, {"hash": f"{value:016x}"})
@@ -82,4 +83,4 @@ def _searched_keys() -> Iterator[Vector]:
 
 
 def _hash(data: bytes) -> str:
-    return f"{xxh64(data):016x}"
+    return f"{xxh64_intdigest(data):016x}"

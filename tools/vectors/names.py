@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 import unicodedata
 from collections.abc import Iterator
+from hashlib import sha1
 from string import hexdigits
 from typing import Final
 
 from tools.vectors.samples import sample_uuids
-from tools.vectors.sha1 import sha1
 from tools.vectors.vector import Suite, Vector, expect, refuse
 
 __all__ = ["NAMESPACE", "RefusedError", "read_key", "suite"]
@@ -44,7 +44,7 @@ def read_key(text: str) -> tuple[str, str | None]:
 
 def _uuid5(text: str) -> str:
     """UUID v5 (RFC 9562, section 5.5) in the namespace of names."""
-    raw = bytearray(sha1(bytes.fromhex(NAMESPACE.replace("-", "")) + text.encode())[:16])
+    raw = bytearray(sha1(bytes.fromhex(NAMESPACE.replace("-", "")) + text.encode()).digest()[:16])
     raw[6] = raw[6] & 0x0F | 0x50
     raw[8] = raw[8] & 0x3F | 0x80
     digits = raw.hex()

@@ -6,9 +6,10 @@ import base64
 from collections.abc import Iterator, Sequence
 from typing import Any, Final
 
+from xxhash import xxh64_intdigest
+
 from tools.vectors.samples import sample_uuids
 from tools.vectors.vector import Suite, Vector, expect, refuse
-from tools.vectors.xxh64 import xxh64
 
 __all__ = ["digest", "locate", "ranges", "ring_tokens", "suite", "token_table"]
 
@@ -20,7 +21,7 @@ Table = list[tuple[int, str]]
 
 def ring_tokens(shard_id: str, virtual_nodes: int) -> list[int]:
     """The reference: the tokens of a shard, in the order of their numbers."""
-    return [xxh64(f"{shard_id}#{index}".encode()) for index in range(virtual_nodes)]
+    return [xxh64_intdigest(f"{shard_id}#{index}".encode()) for index in range(virtual_nodes)]
 
 
 def resolve(tokens: Sequence[tuple[int, str]]) -> Table:
@@ -67,7 +68,7 @@ def ranges(table: Table, shard_id: str) -> list[tuple[int, int]]:
 
 def digest(table: Table) -> str:
     """XXH64 of the table written as one line for each token: 16 hex digits, a blank, the shard id, a line feed."""
-    return f"{xxh64(''.join(f'{token:016x} {shard}{chr(10)}' for token, shard in table).encode()):016x}"
+    return f"{xxh64_intdigest(''.join(f'{token:016x} {shard}{chr(10)}' for token, shard in table).encode()):016x}"
 
 
 def suite() -> Suite:
@@ -116,7 +117,7 @@ def _vectors() -> Iterator[Vector]:
         shards = _shards(count)
         table = token_table(shards, _VIRTUAL_NODES)
         for uuid in [*sample_uuids(6 if count > 1 else 2), "550E8400-E29B-41D4-A716-446655440000"]:
-            value = xxh64(uuid.lower().encode())
+            value = xxh64_intdigest(uuid.lower().encode())
             yield expect(
                 f"{uuid} among {count}",
                 "locate_built",
