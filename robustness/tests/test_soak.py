@@ -42,7 +42,7 @@ def test_a_curve_that_ends_early_fails() -> None:
 def test_the_chart_has_every_sample() -> None:
     chart = ElementTree.fromstring(curves.draw([curve(curves.MEMORY), curve(curves.DISK)], HOUR_S))
 
-    assert [len(line.attrib["points"].split()) for line in chart.findall("{*}polyline")] == [720, 720]
+    assert [len(line.attrib["d"].split("L")) for line in chart.findall(".//{*}g/{*}title/../{*}path")] == [720, 720]
 
 
 def test_samples_include_a_leak_in_a_child_process() -> None:
