@@ -1,99 +1,72 @@
-"""CPU time and writes of a process and its descendants, read from /proc."""
+"""CPU time, memory and writes of a process and its descendants."""
 
 from __future__ import annotations
 
-import os
+import math
 import re
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 
-_PROC = Path("/proc")
-_TICKS_PER_S = os.sysconf("SC_CLK_TCK")
+import psutil
+from tenacity import RetryError, Retrying, retry_if_result, stop_after_delay, wait_fixed
+
 _CPUCLOCK_SCHED = 2
 """With a process id, it makes the clock id that clock_getcpuclockid(3) returns on Linux."""
 _QUIET_SHARE = 0.05
 _QUIET_POLL_S = 0.25
 
 
-@dataclass(frozen=True, slots=True)
-class Stat:
-    """The parent and the CPU times from /proc/PID/stat, in clock ticks and including threads."""
-
-    pid: int
-    parent: int
-    own_ticks: int
-    reaped_ticks: int
-    """The CPU time of children that have been reaped."""
+def _tree(root: int) -> list[psutil.Process]:
+    """Return a process and then its descendants; nothing if it is not there."""
+    try:
+        parent = psutil.Process(root)
+        return [parent, *parent.children(recursive=True)]
+    except psutil.NoSuchProcess:
+        return []
 
 
-def parse_stat(text: str) -> Stat:
-    """Read one line of /proc/PID/stat; the command's name in it may hold blanks and brackets."""
-    pid = int(text[: text.index(" ")])
-    fields = text[text.rindex(")") + 2 :].split()
-    utime, stime, cutime, cstime = (int(field) for field in fields[11:15])
-    return Stat(pid, int(fields[1]), utime + stime, cutime + cstime)
-
-
-def process_tree(stats: list[Stat], root: int) -> list[Stat]:
-    """Pick the process `root` and all its descendants."""
-    children: dict[int, list[Stat]] = {}
-    found: list[Stat] = []
-    for stat in stats:
-        children.setdefault(stat.parent, []).append(stat)
-        if stat.pid == root:
-            found.append(stat)
-    for stat in found:  # grows while it is walked
-        found.extend(children.get(stat.pid, ()))
+def _cpu_times(root: int) -> dict[int, tuple[float, float]]:
+    """Return the CPU seconds of each process of a tree with its threads, and those of the children it has reaped."""
+    found = {}
+    for process in _tree(root):
+        with suppress(psutil.NoSuchProcess):
+            times = process.cpu_times()
+            found[process.pid] = times.user + times.system, times.children_user + times.children_system
     return found
 
 
-def cpu_s(root: int, proc: Path = _PROC) -> float:
+def cpu_s(root: int) -> float:
     """Sum the CPU seconds of a process, its threads, its descendants, and those of them that have ended.
 
     Raises:
         ProcessLookupError: There is no such process.
     """
-    return cpu_s_of([root], proc)
+    if not (times := _cpu_times(root)):
+        raise ProcessLookupError(f"no process {root}")
+    return sum(map(sum, times.values()))
 
 
-def cpu_s_of(roots: Sequence[int], proc: Path = _PROC) -> float:
-    """Sum the CPU seconds of several processes as `cpu_s` does; raises `ProcessLookupError` if one is not there."""
-    stats = _stats(proc)
-    ticks = 0
-    for root in roots:
-        tree = process_tree(stats, root)
-        if not tree:
-            raise ProcessLookupError(f"no process {root}")
-        ticks += sum(stat.own_ticks + stat.reaped_ticks for stat in tree)
-    return ticks / _TICKS_PER_S
+def cpu_s_of(roots: Sequence[int]) -> float:
+    """Sum the CPU seconds of several processes as `cpu_s` does."""
+    return sum(map(cpu_s, roots))
 
 
 def peak_bytes(root: int) -> list[int]:
     """Return the most resident memory that a process has had, and then that of each living descendant."""
-    found = [
-        re.search(r"VmHWM:\s+(\d+)", _read(_PROC / str(stat.pid) / "status"))
-        for stat in process_tree(_stats(_PROC), root)
-    ]
+    found = [re.search(r"VmHWM:\s+(\d+)", _read(Path(f"/proc/{one.pid}/status"))) for one in _tree(root)]
     return [int(kibibytes[1]) * 1024 for kibibytes in found if kibibytes]
 
 
-def written_bytes(root: int, proc: Path = _PROC) -> int:
+def written_bytes(root: int) -> int:
     """Return the bytes that a process and its descendants, also the ended ones, have written to files and pipes."""
-    total = _own_written_bytes(root, proc)  # raises if the kernel has no I/O accounting
-    for child in process_tree(_stats(proc), root)[1:]:
-        # An ending process passes its count to its parent.
-        with suppress(FileNotFoundError, ProcessLookupError, PermissionError):
-            total += _own_written_bytes(child.pid, proc)
-    return total
-
-
-def _own_written_bytes(pid: int, proc: Path) -> int:
-    lines = (proc / str(pid) / "io").read_text(encoding="ascii").splitlines()
     # `write_bytes` would count whole pages and metadata, which depend on the file system.
-    return int(dict(map(str.split, lines))["wchar:"])
+    total = psutil.Process(root).io_counters().write_chars
+    for child in _tree(root)[1:]:
+        with suppress(psutil.NoSuchProcess, psutil.AccessDenied):  # an ending process passes its count to its parent
+            total += child.io_counters().write_chars
+    return total
 
 
 class CpuClock:
@@ -117,22 +90,22 @@ class CpuClock:
         return self._total_s() - self._start_s
 
     def _total_s(self) -> float:
-        stats = _stats(_PROC)
-        tree = [stat for root in self._roots for stat in process_tree(stats, root)]
-        self._known = {stat.pid: stat.own_ticks / _TICKS_PER_S for stat in tree}
-        return self.known_s() + sum(stat.reaped_ticks for stat in tree) / _TICKS_PER_S
+        times = {pid: both for root in self._roots for pid, both in _cpu_times(root).items()}
+        self._known = {pid: own_s for pid, (own_s, _) in times.items()}
+        return self.known_s() + sum(reaped_s for _, reaped_s in times.values())
 
 
 def wait_until_quiet(*roots: int, timeout_s: float = 5.0) -> None:
     """Wait until processes are idle, so that flushes and compactions are charged to the load."""
-    deadline_s = time.monotonic() + timeout_s
-    before_s = cpu_s_of(roots)
-    while time.monotonic() < deadline_s:
-        time.sleep(_QUIET_POLL_S)
-        now_s = cpu_s_of(roots)
-        if now_s - before_s <= _QUIET_SHARE * _QUIET_POLL_S * len(roots):
-            return
-        before_s = now_s
+    before_s = -math.inf
+
+    def is_busy() -> bool:
+        nonlocal before_s
+        earlier_s, before_s = before_s, cpu_s_of(roots)
+        return before_s - earlier_s > _QUIET_SHARE * _QUIET_POLL_S * len(roots)
+
+    with suppress(RetryError):
+        Retrying(retry=retry_if_result(bool), wait=wait_fixed(_QUIET_POLL_S), stop=stop_after_delay(timeout_s))(is_busy)
 
 
 def idle_cores(roots: Sequence[int], sample_s: float) -> float:
@@ -149,18 +122,14 @@ def idle_cores(roots: Sequence[int], sample_s: float) -> float:
 def threads(root: int) -> list[tuple[int, int, str]]:
     """Return the process id, thread id and name of every thread of a process and its descendants."""
     return [
-        (stat.pid, int(task.name), _read(task / "comm").strip())
-        for stat in process_tree(_stats(_PROC), root)
-        for task in _PROC.glob(f"{stat.pid}/task/*")
+        (process.pid, int(task.name), _read(task / "comm").strip())
+        for process in _tree(root)
+        for task in Path(f"/proc/{process.pid}/task").glob("*")
     ]
 
 
-def _stats(proc: Path) -> list[Stat]:
-    texts = (_read(entry / "stat") for entry in proc.iterdir() if entry.name.isdecimal())
-    return [parse_stat(text) for text in texts if text]
-
-
 def _read(path: Path) -> str:
+    """Read what psutil does not offer: the peak of the memory, and the names of threads."""
     try:
         return path.read_text(encoding="utf-8", errors="replace")
     except (FileNotFoundError, ProcessLookupError):  # it has ended meanwhile

@@ -8,25 +8,28 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+import psutil
+
 _GONE: Final = (FileNotFoundError, ProcessLookupError)
 _UNRECLAIMABLE: Final = re.compile(r"^(?:Pss_Anon|Pss_Shmem|SwapPss): +(\d+) kB", re.MULTILINE)
+"""psutil's PSS would include mapped files."""
 
 
 def memory_bytes(pid: int) -> int:
     """Return the memory of a node's processes, without mapped files. Shared pages count once."""
     total = 0
-    for folder in _session(pid):
+    for member in _session(pid):
         with suppress(*_GONE):
-            total += 1024 * sum(map(int, _UNRECLAIMABLE.findall((folder / "smaps_rollup").read_text())))
+            total += 1024 * sum(map(int, _UNRECLAIMABLE.findall(Path(f"/proc/{member}/smaps_rollup").read_text())))
     return total
 
 
 def descriptors(pid: int) -> int:
     """Return the number of open file descriptors of a node's processes."""
     total = 0
-    for folder in _session(pid):
-        with suppress(*_GONE, PermissionError):  # those of an exiting process belong to root
-            total += len(list((folder / "fd").iterdir()))
+    for member in _session(pid):
+        with suppress(psutil.NoSuchProcess, psutil.AccessDenied):  # those of an exiting process belong to root
+            total += psutil.Process(member).num_fds()
     return total
 
 
@@ -40,10 +43,10 @@ def disk_bytes(directory: Path) -> int:
     return total
 
 
-def _session(leader: int) -> list[Path]:
+def _session(leader: int) -> list[int]:
     found = []
-    for folder in Path("/proc").glob("[0-9]*") if leader else ():
+    for pid in psutil.pids() if leader else ():
         with suppress(*_GONE):
-            if os.getsid(int(folder.name)) == leader:
-                found.append(folder)
+            if os.getsid(pid) == leader:
+                found.append(pid)
     return found
