@@ -369,3 +369,12 @@ async def test_an_index_read_follows_a_collection_that_was_replaced_unnoticed(fi
     await database.put("swapped/new", n=1)
 
     assert (await nodes[3].run(text))["results"] == [["new"]]
+
+
+@pytest.mark.parametrize("text", [LAST_TEN, "RETURN DOCUMENT('people', ['p1', 'p2', 'p3'])"])
+async def test_results_larger_than_the_probe_cache_are_still_returned(five, text, monkeypatch):
+    cluster, nodes, _ = five
+    monkeypatch.setattr("themis_server.coordinator.inline_scatter._CACHE_BYTES", 16)
+    monkeypatch.setattr("themis_server.query.engine._PROBE_CACHE_BYTES", 16)
+
+    assert (await nodes[4].run(unseen(text)))["results"] == (await on_one_node(cluster, text)).rows
