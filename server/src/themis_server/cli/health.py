@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import http.client
 import ipaddress
 import json
 import ssl
@@ -34,55 +33,57 @@ def run(arguments: argparse.Namespace) -> int:
 
 
 def _probe(config: Http, arguments: argparse.Namespace) -> int:
+    import httpx  # not above: a node's start imports this module
+
+    from themis_server.cli.http_client import cause_of, http_client
+
     path = "/health/ready" if arguments.ready else "/health/live"
     if arguments.caught_up:
         path = "/health/ready?caught_up=true"
     try:
         if not config.port:
             raise ConfigError(["http.port: is 0 (chosen at startup), so the port to probe is unknown"])
-        connection = _connection(config)
-        try:
-            connection.request("GET", path)
-            response = connection.getresponse()
-            body = response.read().decode(errors="replace").strip()
-        finally:
-            connection.close()
-    except (ssl.SSLError, ConnectionResetError, BrokenPipeError) as error:
-        if path == "/health/live" and _has_tls(config) and _is_tls_rejection(error):
+        context = _ssl_context(config)
+        node = httpx.URL(scheme="https" if context else "http", host=_host(config), port=config.port)
+        with http_client(context, _TIMEOUT_S) as http:
+            response = http.get(node.join(path))
+    except (ConfigError, TlsFilesError) as problem:
+        return _fail(str(problem))
+    except httpx.TransportError as failure:
+        error = cause_of(failure)
+        if not isinstance(error, (ssl.SSLError, ConnectionResetError, BrokenPipeError)):
+            return _fail(f"no response from {config.host}:{config.port}: {str(error) or type(error).__name__}")
+        if path == "/health/live" and context and _is_tls_rejection(error):
             return print_text(
                 "the node is responding, but does not accept its own certificate as a client certificate\n"
             )
         return _fail(f"{config.host}:{config.port}: {error}")
-    except (ConfigError, TlsFilesError) as problem:
-        return _fail(str(problem))
-    except (OSError, http.client.HTTPException) as error:
-        return _fail(f"no response from {config.host}:{config.port}: {str(error) or type(error).__name__}")
-    if response.status == http.client.OK:
+    body = response.text.strip()
+    if response.status_code == httpx.codes.OK:
         return print_text(f"{body}\n")
-    return _fail(_detail(body) or f"{path} returned {response.status}")
+    return _fail(_detail(body) or f"{path} returned {response.status_code}")
 
 
-def _has_tls(config: Http) -> bool:
-    return config.tls or config.requires_login
-
-
-def _connection(config: Http) -> http.client.HTTPConnection:
-    host = config.host
+def _host(config: Http) -> str:
     try:
-        address = ipaddress.ip_address(host)
-        if address.is_unspecified:
-            host = "127.0.0.1" if address.version == 4 else "::1"
+        address = ipaddress.ip_address(config.host)
     except ValueError:
-        pass  # a name
-    if not _has_tls(config):
-        return http.client.HTTPConnection(host, config.port, timeout=_TIMEOUT_S)
+        return config.host  # a name
+    if address.is_unspecified:
+        return "127.0.0.1" if address.version == 4 else "::1"
+    return config.host
+
+
+def _ssl_context(config: Http) -> ssl.SSLContext | None:
+    if not config.tls and not config.requires_login:
+        return None
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     # The port is local and nothing secret is sent; an expired certificate is no reason to restart a node.
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     if config.tls_client_ca:
         load_pair(context, PemFile("http.tls_cert", config.tls_cert), PemFile("http.tls_key", config.tls_key))
-    return http.client.HTTPSConnection(host, config.port, timeout=_TIMEOUT_S, context=context)
+    return context
 
 
 def _is_tls_rejection(error: OSError) -> bool:

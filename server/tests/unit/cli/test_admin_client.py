@@ -26,7 +26,9 @@ def connect() -> Iterator[Connect]:
                 sent.append(code)
                 self.send_response_only(200 if code == "ok" else 503)
                 self.end_headers()
-                self.wfile.write(json.dumps({"code": code}).encode())
+                self.wfile.write(
+                    json.dumps({"code": code} | ({"path": self.path} if self.path != "/" else {})).encode()
+                )
 
         server = stack.enter_context(HTTPServer(("127.0.0.1", 0), Handler))
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
@@ -60,3 +62,26 @@ def test_otherwise_the_error_of_the_first_node_is_raised(
     with pytest.raises(ResponseError, match=codes[0]):
         client.request("POST", "/")
     assert sent == expected
+
+
+def test_a_path_is_sent_as_it_is(connect: Connect) -> None:
+    client, _ = connect("ok")
+
+    assert client.request("POST", "/users/bob/grants/..?a=%2F")["path"] == "/users/bob/grants/..?a=%2F"
+
+
+def test_proxy_variables_are_ignored(connect: Connect, monkeypatch: pytest.MonkeyPatch) -> None:
+    (proxy, _), (client, sent) = connect("proxied"), connect("ok")
+    monkeypatch.setenv("http_proxy", str(proxy._endpoints[0]))
+    monkeypatch.setenv("no_proxy", "")
+
+    client.request("POST", "/")
+
+    assert sent == ["ok"]
+
+
+def test_a_stream_is_read_in_pieces_of_any_size(connect: Connect) -> None:
+    client, _ = connect("ok")
+
+    with client.stream("POST", "/", b"") as read:
+        assert [read(size) for size in (2, 0, 100, 1)] == [b'{"', b"", b'code": "ok"}', b""]

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import ssl
 import threading
 import time
@@ -18,8 +17,6 @@ from themis_server.cli import main
 from themis_server.security.certificates import issue_node, make_ca
 
 NOW = datetime.now(UTC)
-
-Connect = Callable[[http.client.HTTPSConnection], None]
 
 
 class StartingNode(BaseHTTPRequestHandler):
@@ -51,10 +48,8 @@ def serving(context: ssl.SSLContext | None = None) -> Iterator[str]:
             thread.join()
 
 
-def connect_slowly(
-    connection: http.client.HTTPSConnection, connect: Connect = http.client.HTTPSConnection.connect
-) -> None:
-    connect(connection)
+def connect_slowly(socket: ssl.SSLSocket, handshake: Callable[..., None] = ssl.SSLSocket.do_handshake) -> None:
+    handshake(socket)
     time.sleep(0.1)
 
 
@@ -79,7 +74,7 @@ def test_a_node_that_does_not_take_its_own_certificate_is_alive(
     flags = [part for name, file in files.items() for part in ("--set", f"http.{name}={file}")]
 
     if asked == "after the refusal":  # as on a busy machine: the connection has ended before the request is sent
-        monkeypatch.setattr(http.client.HTTPSConnection, "connect", connect_slowly)
+        monkeypatch.setattr(ssl.SSLSocket, "do_handshake", connect_slowly)
 
     with serving(context) as port:
         assert main(["health", "--port", port, *flags]) == 0

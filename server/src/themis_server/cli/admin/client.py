@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 import copy
-import http.client
 import json
 import re
 import ssl
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
-from urllib.parse import SplitResult, urlsplit
+from urllib.parse import urlsplit
 
+import httpx
+
+from themis_server.cli.http_client import cause_of, http_client
 from themis_server.security.pem import PemFile, TlsFilesError, load_authorities, load_pair
 
 __all__ = ["AdminError", "Client", "NotFoundError", "ResponseError", "TlsFiles", "UnreachableError"]
 
-_OK: Final = range(200, 300)
 _STREAM_TIMEOUT_S: Final = 60.0
 _NOT_SERVING: Final = ("not_ready", "shutting_down")
 _UNKNOWN_AUTHORITY: Final = (7, 18, 19, 20, 21)
@@ -73,7 +74,7 @@ class Client:
             timeout_s: timeout of one request.
             token: a session or an API token; empty for none.
         """
-        if not re.fullmatch(r"[!-~]*", token):  # http.client would put it into its error message
+        if not re.fullmatch(r"[!-~]*", token):  # httpx would put it into its error message
             raise AdminError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
         self.has_token = bool(token)
@@ -106,7 +107,7 @@ class Client:
             UnreachableError: no connection could be made, or the connected node did not respond.
             ResponseError: a node returned an error.
         """
-        refused: list[SplitResult] = []
+        refused: list[httpx.URL] = []
         while True:
             with self._response(method, path, body, self._timeout_s) as (endpoint, response):
                 try:
@@ -120,61 +121,48 @@ class Client:
     def download(self, path: str, bytes_max: int) -> bytes:
         """Return the first `bytes_max` bytes of a file. The node may be unverified, so its text is never shown."""
         with self._response("GET", path, None, self._timeout_s) as (endpoint, response):
-            if response.status not in _OK:
-                kind = NotFoundError if response.status == http.client.NOT_FOUND else ResponseError
-                raise kind(str(response.status), f"{endpoint.geturl()} does not serve {path}", response.status)
-            return response.read(bytes_max)
+            if not response.is_success:
+                status = response.status_code
+                raise _error_class(status)(str(status), f"{endpoint} does not serve {path}", status)
+            return _reader(response)(bytes_max)
 
     @contextmanager
     def stream(self, method: str, path: str, body: bytes) -> Iterator[Callable[[int], bytes]]:
         """Send a request, and yield the function that reads its response piece by piece; raises as `request`."""
         with self._response(method, path, body, max(self._timeout_s, _STREAM_TIMEOUT_S)) as (endpoint, response):
-            if response.status not in _OK:
+            if not response.is_success:
                 _document(endpoint, response)
-            yield response.read
+            yield _reader(response)
 
     @contextmanager
     def _response(
         self, method: str, path: str, body: object, timeout_s: float
-    ) -> Iterator[tuple[SplitResult, http.client.HTTPResponse]]:
-        endpoint, connection = self._connect(timeout_s)
-        try:
-            if body is None:
-                connection.request(method, path, headers=self._headers)
-            elif isinstance(body, bytes):
-                connection.request(method, path, body, self._headers | {"Content-Type": "application/octet-stream"})
-            else:
-                connection.request(method, path, json.dumps(body), self._headers | {"Content-Type": "application/json"})
-            yield endpoint, connection.getresponse()
-        except (OSError, http.client.HTTPException) as error:
-            raise UnreachableError(
-                f"{endpoint.geturl()} did not respond to {method} {path}: {str(error) or type(error).__name__}"
-                + ("" if method == "GET" else "; the outcome is unknown")
-                + self._tls_hint(endpoint, error)
-            ) from error
-        finally:
-            connection.close()
-
-    def _connect(self, timeout_s: float) -> tuple[SplitResult, http.client.HTTPConnection]:
+    ) -> Iterator[tuple[httpx.URL, httpx.Response]]:
+        headers, content = self._headers, None
+        if isinstance(body, bytes):
+            headers, content = headers | {"Content-Type": "application/octet-stream"}, body
+        elif body is not None:
+            headers, content = headers | {"Content-Type": "application/json"}, json.dumps(body).encode()
+        target = {"target": path.encode()}  # in a URL, the name `..` would address the parent resource
         failures = []
-        for endpoint in self._endpoints:
-            connection = self._connection(endpoint, timeout_s)
-            try:
-                connection.connect()
-            except (OSError, ssl.SSLError) as error:
-                connection.close()
-                failures.append(f"{endpoint.geturl()}: {error}{self._tls_hint(endpoint, error)}")
-            else:
-                return endpoint, connection
+        # A new connection each time: if a kept one has been closed, nobody knows whether the request ran.
+        with http_client(self._context, timeout_s) as http:
+            for endpoint in self._endpoints:
+                try:
+                    with http.stream(method, endpoint, content=content, headers=headers, extensions=target) as response:
+                        yield endpoint, response
+                    return
+                except (httpx.ConnectError, httpx.ConnectTimeout) as error:
+                    failures.append(f"{endpoint}: {error}{self._tls_hint(endpoint, cause_of(error))}")
+                except httpx.TransportError as error:
+                    raise UnreachableError(
+                        f"{endpoint} did not respond to {method} {path}: {str(error) or type(error).__name__}"
+                        + ("" if method == "GET" else "; the outcome is unknown")
+                        + self._tls_hint(endpoint, cause_of(error))
+                    ) from error
         raise UnreachableError("no node could be reached:\n  " + "\n  ".join(failures))
 
-    def _connection(self, endpoint: SplitResult, timeout_s: float) -> http.client.HTTPConnection:
-        host = endpoint.hostname or ""
-        if endpoint.scheme == "https":
-            return http.client.HTTPSConnection(host, endpoint.port, timeout=timeout_s, context=self._context)
-        return http.client.HTTPConnection(host, endpoint.port, timeout=timeout_s)
-
-    def _tls_hint(self, endpoint: SplitResult, error: Exception) -> str:
+    def _tls_hint(self, endpoint: httpx.URL, error: Exception) -> str:
         """Return a hint about the TLS flags that may have caused a connection error, or ""."""
         if isinstance(error, ssl.SSLCertVerificationError):
             unknown = error.verify_code in _UNKNOWN_AUTHORITY
@@ -196,17 +184,36 @@ class Client:
         return "; it may require a client certificate: pass --cert and --key (or THEMIS_CERT and THEMIS_KEY)"
 
 
-def _document(endpoint: SplitResult, response: http.client.HTTPResponse) -> Any:
-    content = response.read()
+def _document(endpoint: httpx.URL, response: httpx.Response) -> Any:
+    content, status = response.read(), response.status_code
     try:
         document = json.loads(content) if content else None
     except ValueError as error:
-        raise AdminError(f"{endpoint.geturl()} returned {response.status} with a body that is not JSON") from error
-    if response.status in _OK:
+        raise AdminError(f"{endpoint} returned {status} with a body that is not JSON") from error
+    if response.is_success:
         return document
     problem = document if isinstance(document, dict) else {}
-    kind = NotFoundError if response.status == http.client.NOT_FOUND else ResponseError
-    raise kind(str(problem.get("code", response.status)), str(problem.get("detail", response.reason)), response.status)
+    raise _error_class(status)(
+        str(problem.get("code", status)), str(problem.get("detail", response.reason_phrase)), status
+    )
+
+
+def _error_class(status: int) -> type[ResponseError]:
+    return NotFoundError if status == httpx.codes.NOT_FOUND else ResponseError
+
+
+def _reader(response: httpx.Response) -> Callable[[int], bytes]:
+    """Return a function that reads so many bytes of the body, or fewer at its end."""
+    pieces, buffer = response.iter_raw(), bytearray()
+
+    def read(size: int) -> bytes:
+        while len(buffer) < size and (piece := next(pieces, None)) is not None:
+            buffer.extend(piece)
+        taken = bytes(buffer[:size])
+        del buffer[:size]
+        return taken
+
+    return read
 
 
 def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:
@@ -223,13 +230,9 @@ def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:
     return context
 
 
-def _parse_endpoint(endpoint: str) -> SplitResult:
-    text = endpoint if "://" in endpoint else f"http://{endpoint}"
-    try:
-        parts = urlsplit(text)
-        valid = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
-    except ValueError:
-        valid = False
-    if not valid:
-        raise AdminError(f"{endpoint!r} is not a node URL such as http://127.0.0.1:8080")
-    return parts
+def _parse_endpoint(endpoint: str) -> httpx.URL:
+    with suppress(ValueError, httpx.InvalidURL):
+        parts = urlsplit(endpoint if "://" in endpoint else f"http://{endpoint}")
+        if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
+            return httpx.URL(scheme=parts.scheme, host=parts.hostname, port=parts.port)
+    raise AdminError(f"{endpoint!r} is not a node URL such as http://127.0.0.1:8080")
