@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from themis_server.cli.output import print_text
+from themis_server.cli.output import format_table, print_text
 from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError, Encryption
 
@@ -95,10 +95,7 @@ def _encryption(arguments: argparse.Namespace) -> Encryption:
 
 
 def _format_plan(plan: Plan) -> str:
-    rows = [_HEADERS, *(_row(group) for group in plan.groups)]
-    widths = [max(len(row[column]) for row in rows) for column in range(len(_HEADERS))]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
-    lines.append("")
+    lines = [format_table(_HEADERS, map(_row, plan.groups)), ""]
     missing: dict[str, list[str]] = {}
     for group in plan.groups:
         if group.missing:

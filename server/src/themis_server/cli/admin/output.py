@@ -7,6 +7,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeAlias
 
+from themis_server.cli.output import format_table
+
 __all__ = ["Column", "Format", "format_duration", "printable", "render", "table"]
 
 Format: TypeAlias = Literal["table", "wide", "json", "yaml"]
@@ -35,12 +37,8 @@ def render(document: Any, form: Format, draw: Callable[[bool], str]) -> str:
 def table(rows: Sequence[Mapping[str, Any]], columns: Sequence[Column], *, wide: bool) -> str:
     """Format rows as a table with aligned columns."""
     shown = [column for column in columns if wide or not column.wide]
-    cells = [[column.header for column in shown]]
-    cells += [[printable(_text(column.cell(row))) for column in shown] for row in rows]
-    widths = [max(len(line[number]) for line in cells) for number in range(len(shown))]
-    return "\n".join(
-        "  ".join(cell.ljust(width) for cell, width in zip(line, widths, strict=True)).rstrip() for line in cells
-    )
+    cells = [[printable(_text(column.cell(row))) for column in shown] for row in rows]
+    return format_table([column.header for column in shown], cells)
 
 
 def printable(text: str) -> str:
