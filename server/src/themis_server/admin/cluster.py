@@ -7,7 +7,6 @@ transfer is carried out by the shard's current leader.
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol
 
@@ -46,6 +45,7 @@ from themis_server.jobs.record import Job
 from themis_server.metadata import sites, transitions
 from themis_server.metadata.failure_domains import Domain, FailureDomains, voters_by_group
 from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.polling import poll, stop_after
 from themis_server.replication.views import GroupStatus
 from themis_server.statemachine.meta import GROUP
 
@@ -281,11 +281,13 @@ class ClusterOperations:
             return topology
 
         await self._changes.change(unchanged)  # dry run: reject an invalid removal before calling any node
-        deadline_s = asyncio.get_running_loop().time() + _LEADER_WAIT_S
-        needed, unresponsive = await self._voting_groups(node_id, force=force)
-        while unresponsive and not needed and asyncio.get_running_loop().time() < deadline_s:
-            await asyncio.sleep(_POLL_S)  # a shard is leaderless only briefly during a transfer
-            needed, unresponsive = await self._voting_groups(node_id, force=force)
+        # A shard is leaderless only briefly during a transfer.
+        needed, unresponsive = await poll(
+            lambda: self._voting_groups(node_id, force=force),
+            _POLL_S,
+            stop_after(_LEADER_WAIT_S),
+            until=lambda groups: bool(groups[0]) or not groups[1],
+        )
         needed += unresponsive
         if needed:
             reason = (

@@ -9,7 +9,6 @@ The payloads are MessagePack; fields may be added, with defaults.
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final, Literal, Protocol, TypeVar
 
@@ -20,6 +19,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.maintenance.constraint_recovery import ConstraintReport
 from themis_server.metadata.high_water_mark import HighWaterMark
 from themis_server.peer.identity import Identity
+from themis_server.polling import poll, stop_at
 from themis_server.replication.outcome import NotLeader
 from themis_server.replication.views import GroupStatus
 
@@ -261,12 +261,8 @@ class StatusService:
 
     async def _wait_for_leader(self, view: View, to: int, deadline_s: float) -> TransferReply:
         # The group is briefly leaderless during a transfer, so only a timeout can detect a failure.
-        while view.leader != to:
-            if self._clock.monotonic_s() >= deadline_s:
-                return TransferReply(
-                    "refused", detail=f"the other replica did not take over within {TRANSFER_WAIT_S:g} s"
-                )
-            await asyncio.sleep(_POLL_S)
+        if not await poll(lambda: view.leader == to, _POLL_S, stop_at(deadline_s, self._clock.monotonic_s)):
+            return TransferReply("refused", detail=f"the other replica did not take over within {TRANSFER_WAIT_S:g} s")
         return TransferReply("moved", leader=to, term=view.term)
 
 

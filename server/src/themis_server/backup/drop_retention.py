@@ -23,6 +23,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
 from themis_server.metadata.store import MetadataStore
 from themis_server.observability.log import get_logger
+from themis_server.polling import poll
 
 _SCHEDULERS: Final = "/backups/schedulers/"
 _BACKUPS_PER_MINUTE: Final = 10
@@ -123,8 +124,7 @@ class ScheduledDropRetention:
         if await self._request_backup():
             with suppress(TimeoutError):
                 async with asyncio.timeout(self._wait_s):
-                    while await self._store.get(key) is not None:
-                        await asyncio.sleep(_POLL_S)
+                    await poll(lambda: self._store.get(key), _POLL_S, until=lambda record: record is None)
                     return True
         return False
 

@@ -7,9 +7,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import random
 import re
-import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from http import HTTPStatus
@@ -18,6 +16,13 @@ from typing import Final, TypeVar
 import boto3
 from botocore import exceptions
 from botocore.config import Config
+from tenacity import (
+    Retrying,
+    retry_if_exception_type,
+    stop_after_attempt,
+    wait_chain,
+    wait_random,
+)
 
 from themis_server.backup.errors import AccessDeniedError, StorageError, StorageUnavailableError
 
@@ -95,10 +100,15 @@ class S3Storage:
             self._client.delete_object(Bucket=self._bucket, Key=key)
 
     def _call(self, verb: str, path: str, request: Callable[[], T]) -> T:
-        for pause_s in BACKOFF_S:
-            with suppress(StorageUnavailableError), self._reporting(verb, path):
-                return request()
-            time.sleep(random.uniform(pause_s / 2, pause_s))
+        retrying = Retrying(
+            retry=retry_if_exception_type(StorageUnavailableError),
+            wait=wait_chain(*[wait_random(pause_s / 2, pause_s) for pause_s in BACKOFF_S]),
+            stop=stop_after_attempt(len(BACKOFF_S) + 1),
+            reraise=True,
+        )
+        return retrying(self._attempt, verb, path, request)
+
+    def _attempt(self, verb: str, path: str, request: Callable[[], T]) -> T:
         with self._reporting(verb, path):
             return request()
 

@@ -16,7 +16,6 @@ import signal
 import subprocess
 import sys
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -25,6 +24,7 @@ from typing import BinaryIO, Final
 from themis_server.cli import announcement, systemd
 from themis_server.cli.output import print_text
 from themis_server.errors import StartRefusedError
+from themis_server.polling import poll_blocking
 from themis_server.security.private_files import sync_directory
 
 __all__ = ["run", "stop_when_unused"]
@@ -82,17 +82,20 @@ def _create(folder: Path) -> None:
 
 
 def _find_or_start(data: Path) -> str:
-    log, deadline = data / _FOLDER / "node.log", time.monotonic() + _START_S
-    node = None
-    while time.monotonic() < deadline:
+    log = data / _FOLDER / "node.log"
+    node: subprocess.Popen[bytes] | None = None
+
+    def find() -> str | None:
+        nonlocal node
         if node is not None and node.poll() is not None:
             raise StartRefusedError(f"its node ended:\n{log.read_text(errors='replace')[-_LOG_SHOWN:]}")
         # In this order, because probing the directory's lock could make a starting node fail to get it.
         if node is None and not _is_locked(data / _FOLDER / "node") and not _is_locked(data / "lock"):
             node = _start(data, log)
-        if url := announcement.read(data):
-            return url
-        time.sleep(_POLL_S)
+        return announcement.read(data)
+
+    if url := poll_blocking(find, _POLL_S, _START_S):
+        return url
     raise StartRefusedError(f"the process that has it open was not ready in {_START_S:.0f} s; stop it, or see {log}")
 
 

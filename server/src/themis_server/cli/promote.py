@@ -5,12 +5,12 @@ from __future__ import annotations
 import argparse
 import secrets
 import sys
-import time
 from typing import Final
 
 import msgspec
 
 from themis_server.cli.output import print_text
+from themis_server.polling import poll_blocking
 from themis_server.storage.directory import DataDirectoryError, is_in_use
 from themis_server.storage.promotion_files import Answer, PromotionFiles, Request
 
@@ -43,18 +43,22 @@ def run(arguments: argparse.Namespace) -> int:
 
 
 def _ask(files: PromotionFiles, request: Request, timeout_s: float = _ANSWER_WAIT_S) -> Answer:
-    deadline_s, partial = time.monotonic() + timeout_s, files.request.with_suffix(".partial")
+    partial = files.request.with_suffix(".partial")
+
+    def ask() -> Answer | None:
+        if files.answer.exists():
+            answer = msgspec.json.decode(files.answer.read_bytes(), type=Answer)
+            if answer.id == request.id:
+                files.answer.unlink()
+                return answer
+        partial.write_bytes(msgspec.json.encode(request))
+        partial.chmod(0o644)  # the command may run as root
+        partial.replace(files.request)
+        return None
+
     try:
-        while time.monotonic() < deadline_s:
-            partial.write_bytes(msgspec.json.encode(request))
-            partial.chmod(0o644)  # the command may run as root
-            partial.replace(files.request)
-            time.sleep(_POLL_S)
-            if files.answer.exists():
-                answer = msgspec.json.decode(files.answer.read_bytes(), type=Answer)
-                if answer.id == request.id:
-                    files.answer.unlink()
-                    return answer
+        if (answer := poll_blocking(ask, _POLL_S, timeout_s)) is not None:
+            return answer
     finally:
         files.request.unlink(missing_ok=True)
     raise TimeoutError(f"the node has not answered within {timeout_s:.0f} s: read its log, and run the command again")

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import argparse
 import sys
-import time
 from pathlib import Path
 from typing import Final
 
 from themis_server.cli.output import print_text
 from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError
+from themis_server.polling import poll_blocking
 from themis_server.security.admin_files import AdminFiles, password_command
 from themis_server.storage.directory import DataDirectoryError, is_encrypted, is_in_use
 
@@ -52,11 +52,8 @@ def run(arguments: argparse.Namespace) -> int:
 
 
 def _await_removal(request: Path) -> None:
-    deadline_s = time.monotonic() + _WAIT_S
-    while request.exists():
-        if time.monotonic() > deadline_s:
-            raise TimeoutError(
-                f"the node has not reset the password within {_WAIT_S:.0f} s; its log says why "
-                f"(access.admin.reset.waits). It keeps trying until you delete {request}"
-            )
-        time.sleep(_POLL_S)
+    if not poll_blocking(lambda: not request.exists(), _POLL_S, _WAIT_S):
+        raise TimeoutError(
+            f"the node has not reset the password within {_WAIT_S:.0f} s; its log says why "
+            f"(access.admin.reset.waits). It keeps trying until you delete {request}"
+        )

@@ -17,6 +17,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
+from themis_server.polling import poll
 
 DRAIN: Final = "conversion.drain"
 _CATCH_UP_S: Final = 2.0
@@ -67,5 +68,4 @@ class Drain:
             await asyncio.sleep(_POLL_S)
             earlier = self._queries_in(request.namespace)
             async with asyncio.timeout(request.queries_s):
-                while earlier & self._queries_in(request.namespace):
-                    await asyncio.sleep(_POLL_S)
+                await poll(lambda: not earlier & self._queries_in(request.namespace), _POLL_S)

@@ -11,6 +11,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.polling import poll, stop_at
 from themis_server.statemachine import collection_stats, events
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
@@ -74,10 +75,9 @@ async def keys_written_since(
         raise StaleFileError("the collection was dropped")
     if _is_unchanged(state, position, collection):
         return set()
-    while load_state(state, shard).last_version < position.version:
-        if asyncio.get_running_loop().time() >= until_s:
-            raise StaleFileError("the shard's state was rolled back")
-        await asyncio.sleep(_POLL_S)
+    stop = stop_at(until_s, asyncio.get_running_loop().time)
+    if not await poll(lambda: load_state(state, shard).last_version >= position.version, _POLL_S, stop):
+        raise StaleFileError("the shard's state was rolled back")
     written = collection_stats.decode(state.get(keys.count(shard, collection))).version
     if not load_state(state, shard).rules or _horizon(state, shard) < position.horizon:
         raise StaleFileError("the shard's state was rolled back")

@@ -21,6 +21,7 @@ from themis_server.derived.feed_position import FeedPosition, StaleFileError, cu
 from themis_server.derived.manifest import Manifest
 from themis_server.derived.registry import DerivedFile, DerivedFileRegistry
 from themis_server.observability.log import get_logger
+from themis_server.polling import poll
 from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
@@ -122,10 +123,8 @@ class DerivedFileRecovery:
 
     async def _missed_keys(self, path: Path, saved: Manifest, watch: WriteWatch, until_s: float) -> set[bytes]:
         """Return the keys written after a file was built and before its watch started."""
-        while watch.mark() is None and self._registry.has(
-            path
-        ):  # a write that started before the watch is still in progress
-            await asyncio.sleep(_POLL_S)
+        # A write that started before the watch may still be in progress.
+        await poll(lambda: watch.mark() is not None or not self._registry.has(path), _POLL_S)
         found = set(saved.changed)
         for position in saved.positions:
             found |= await keys_written_since(self._state, position, saved.collection, KEYS_MAX - len(found), until_s)

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
 from collections.abc import Awaitable, Callable, Sequence
 from typing import NamedTuple, Protocol
 
 import msgspec
+from tenacity import (
+    AsyncRetrying,
+    RetryCallState,
+    retry_if_exception,
+    stop_after_attempt,
+    wait_exponential,
+)
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
@@ -168,16 +174,22 @@ class CatalogChanges:
         a change that is refused, or finds nothing to do, makes no transaction that would detect a stale catalog.
         """
         await self._freshness.confirm_all()
-        for attempt in range(_RETRIES_MAX):
-            try:
-                return await change()
-            except ThemisServerError as error:
-                if error.code != ErrorCode.METADATA_CONFLICT:
-                    raise
-            # The watch delivers the conflicting change shortly.
-            await self._freshness.confirm_all()
-            await asyncio.sleep(_BACKOFF_S * 2**attempt)
-        return await change()
+
+        async def attempt() -> tuple[int, bytes]:  # tenacity awaits only what is declared async
+            return await change()
+
+        async def catch_up(_: RetryCallState) -> None:
+            await self._freshness.confirm_all()  # the watch delivers the conflicting change shortly
+
+        return await AsyncRetrying(
+            retry=retry_if_exception(
+                lambda error: isinstance(error, ThemisServerError) and error.code == ErrorCode.METADATA_CONFLICT
+            ),
+            before_sleep=catch_up,
+            wait=wait_exponential(_BACKOFF_S),
+            stop=stop_after_attempt(_RETRIES_MAX + 1),
+            reraise=True,
+        )(attempt)
 
     async def forget_expired(self) -> None:
         """Delete expired idempotency records."""

@@ -7,6 +7,9 @@ from collections.abc import Callable
 from typing import Final
 
 import orjson
+from tenacity import (
+    stop_after_attempt,
+)
 
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog import CatalogChanges
@@ -18,6 +21,7 @@ from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedNam
 from themis_server.metadata import collection_changes, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog_records import CollectionRecord
+from themis_server.polling import poll
 from themis_server.security.rights import Principal
 from themis_server.storage import values
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
@@ -83,10 +87,11 @@ class CollectionChanges:
                 await self._gateway.catalog_lease.revoke_others(self.broadcast.await_nodes)
             else:
                 await self.broadcast.await_nodes()
-            for _ in range(_READY_POLLS):
-                if (found := self._find(name)) is None or await self._is_ready(found):
-                    break
-                await asyncio.sleep(_POLL_INTERVAL_S)
+            await poll(
+                lambda: (found := self._find(name)) is None or self._is_ready(found),
+                _POLL_INTERVAL_S,
+                stop_after_attempt(_READY_POLLS),
+            )
         except ThemisServerError as error:
             raise outcome_unknown(f"the change is committed, but may not be in effect yet: {error.detail}") from None
 

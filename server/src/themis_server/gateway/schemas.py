@@ -8,6 +8,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
+from tenacity import (
+    stop_after_attempt,
+)
+
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.trace import untraced
@@ -15,6 +19,7 @@ from themis_server.gateway.shards import Shards
 from themis_server.gateway.validation import revision_of
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.schemas import Schema
+from themis_server.polling import poll
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.schema_validation import FIRST_MAX
 
@@ -96,13 +101,8 @@ class SchemaMonitor:
 
     async def wait_until_active(self, collection: Collection) -> SchemaStatus:
         """Wait a limited time until every shard enforces the schema; return its status."""
-        status = await self.status(collection)
-        waited_s = 0.0
-        while not status.is_active and waited_s < _ROLLOUT_TIMEOUT_S:
-            await asyncio.sleep(_POLL_INTERVAL_S)
-            waited_s += _POLL_INTERVAL_S
-            status = await self.status(collection)
-        return status
+        stop = stop_after_attempt(round(_ROLLOUT_TIMEOUT_S / _POLL_INTERVAL_S) + 1)
+        return await poll(lambda: self.status(collection), _POLL_INTERVAL_S, stop, until=lambda one: one.is_active)
 
 
 def is_unsettled(schema: Schema) -> bool:

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
+from tenacity import (
+    stop_after_attempt,
+)
+
 from themis_server.clock import Clock
 from themis_server.metadata.topology import Shard, Topology, TopologyView, group_name
+from themis_server.polling import poll
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta
 
@@ -41,11 +45,15 @@ class CatchUp:
         if not self._has_caught_up and self.clock.monotonic_s() - self._refreshed_s >= _WAIT_S:
             self._refreshed_s = self.clock.monotonic_s()
             self.refresh()
-        for _ in range(round(_WAIT_S / _POLL_S)):
-            if self._has_caught_up or (problem := self._problem(self.topology.current)) is None:
-                self._has_caught_up = True
-                return None
-            await asyncio.sleep(_POLL_S)
+        problem = await poll(
+            lambda: None if self._has_caught_up else self._problem(self.topology.current),
+            _POLL_S,
+            stop_after_attempt(round(_WAIT_S / _POLL_S)),
+            until=lambda problem: problem is None,
+        )
+        if problem is None:
+            self._has_caught_up = True
+            return None
         return f"the node has not caught up with its cluster since it started: {problem}"
 
     def _problem(self, topology: Topology) -> str | None:

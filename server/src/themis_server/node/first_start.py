@@ -11,6 +11,12 @@ import shlex
 from datetime import UTC, datetime
 from typing import Final
 
+from tenacity import (
+    AsyncRetrying,
+    retry_if_exception_type,
+    wait_fixed,
+)
+
 from themis_server.api.edge import Edge
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
@@ -19,6 +25,7 @@ from themis_server.metadata.local_cache import LocalCache
 from themis_server.node.admin_reset import AdminReset
 from themis_server.node.services import client_tls
 from themis_server.observability.log import get_logger
+from themis_server.polling import stop_after
 from themis_server.security import default_tls
 from themis_server.security.admin_files import AdminFiles, password_command
 from themis_server.security.client_port import client_port_warnings
@@ -129,15 +136,12 @@ def _refusal(config: Config, mode: str) -> str:
 
 
 async def _catch_up(catalog: Catalog) -> None:
-    loop = asyncio.get_running_loop()
-    deadline_s = loop.time() + _METADATA_WAIT_S
-    while True:
-        try:
-            return await catalog.confirm_access()
-        except ThemisServerError:
-            if loop.time() > deadline_s:
-                raise
-        await asyncio.sleep(_RETRY_S)
+    await AsyncRetrying(
+        retry=retry_if_exception_type(ThemisServerError),
+        wait=wait_fixed(_RETRY_S),
+        stop=stop_after(_METADATA_WAIT_S),
+        reraise=True,
+    )(catalog.confirm_access)
 
 
 def prepare_certificate(config: Config, keys: DataKeys | None) -> None:

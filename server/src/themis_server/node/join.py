@@ -23,6 +23,7 @@ from themis_server.node.founding import check_secret
 from themis_server.node.peer_port import seeds
 from themis_server.observability.log import get_logger
 from themis_server.peer import PeerCalls, PeerFailed, PeerRefused
+from themis_server.polling import poll, stop_after
 from themis_server.security.secret_files import SecretFileError, read_cluster_secret
 from themis_server.security.text_files import read_normalized
 from themis_server.security.tokens import TOKEN_PREFIX
@@ -159,20 +160,25 @@ async def receive_metadata(
         StartRefusedError: the node was removed, or nothing arrived within a minute.
     """
     loop = asyncio.get_running_loop()
-    began_s = requested_s = loop.time()
-    while not has_arrived():
+    requested_s = loop.time()
+
+    async def check() -> bool:
+        nonlocal requested_s
+        if has_arrived():
+            return True
         if (reason := removal_reason()) is not None:
             raise StartRefusedError(reason)
         if loop.time() - requested_s > _REDISCOVER_S:
             # The current metadata leader may have joined after this node was admitted, and be unknown to it.
             await rediscover()
             requested_s = loop.time()
-        if loop.time() - began_s > _METADATA_WAIT_S:
-            raise StartRefusedError(
-                f"the cluster has admitted this node, but has not sent it the metadata within "
-                f"{_METADATA_WAIT_S:.0f} s: check that its nodes can reach {address}, then start it again"
-            )
-        await asyncio.sleep(_POLL_S)
+        return False
+
+    if not await poll(check, _POLL_S, stop_after(_METADATA_WAIT_S)):
+        raise StartRefusedError(
+            f"the cluster has admitted this node, but has not sent it the metadata within "
+            f"{_METADATA_WAIT_S:.0f} s: check that its nodes can reach {address}, then start it again"
+        )
 
 
 def _read_token(config: Config) -> str:

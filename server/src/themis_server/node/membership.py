@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 from collections.abc import Callable, Sequence
 from typing import Final
@@ -14,6 +13,7 @@ from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
 from themis_server.observability.log import get_logger
 from themis_server.peer import Counters
+from themis_server.polling import poll
 
 _REDIAL_S: Final = 5.0
 """Members redial at least every two seconds, so a handshake not repeated within this time was not from a member."""
@@ -71,11 +71,12 @@ class MembershipMonitor:
             _log.error("node.estranged", why=self.split_brain_reason())
         may_be_dialed = self._counters and len(self._view.current.nodes) == 1 and self._is_empty()
         until_s = now_s() + _LISTEN_S
-        while (reason := self.split_brain_reason()) is None:
-            if not may_be_dialed or now_s() >= max(until_s, self._rejected_s + _REDIAL_S):
-                break
-            await asyncio.sleep(_POLL_S)
-        return reason
+        return await poll(
+            self.split_brain_reason,
+            _POLL_S,
+            lambda _: not may_be_dialed or now_s() >= max(until_s, self._rejected_s + _REDIAL_S),
+            until=lambda reason: reason is not None,
+        )
 
     def removal_reason(self) -> str | None:
         """Return why this node is no longer a member of the cluster; None if it is one."""

@@ -8,12 +8,16 @@ The stored outcome is the decision. Until then no copy has changed, and a node t
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Mapping
-from contextlib import suppress
 from typing import Final
 
 import msgspec
+from tenacity import (
+    AsyncRetrying,
+    RetryCallState,
+    retry_if_exception_type,
+    wait_fixed,
+)
 
 from themis_server.clock import SystemClock
 from themis_server.config import Config
@@ -169,15 +173,21 @@ async def _fetch(config: Config, opened: OpenDirectory, promotion: Promotion) ->
     """Wait for the source, however long: it may have decided, so this node's copies must neither be used nor go."""
     port = PeerPort(config, PeerAuthorizer(config, opened.identity, Fence(DiskMetadataCache(opened.state)).seen))
     calls = NodeCalls(port.calls, SystemClock())
+
+    async def ask() -> Outcome:
+        return msgspec.json.decode(await calls.read(promotion.source, OUTCOME, promotion.id.encode()), type=Outcome)
+
+    def check_membership(_: RetryCallState) -> None:
+        if port.counters.refused_by_peers.get("removed_node"):
+            raise RecoveryRefused("it went ahead without this node, which must join again on an empty directory")
+        _waits.warning("standby.promotion.waits", source=promotion.source.node_id)
+
     port.calls.start()
     try:
-        while True:
-            with suppress(ThemisServerError):
-                answer = await calls.read(promotion.source, OUTCOME, promotion.id.encode())
-                return msgspec.json.decode(answer, type=Outcome)
-            if port.counters.refused_by_peers.get("removed_node"):
-                raise RecoveryRefused("it went ahead without this node, which must join again on an empty directory")
-            _waits.warning("standby.promotion.waits", source=promotion.source.node_id)
-            await asyncio.sleep(_ASK_AGAIN_S)
+        return await AsyncRetrying(
+            retry=retry_if_exception_type(ThemisServerError),
+            before_sleep=check_membership,
+            wait=wait_fixed(_ASK_AGAIN_S),
+        )(ask)
     finally:
         port.calls.stop()

@@ -7,8 +7,6 @@ other nodes   --> PeerState ------+                   then the topology (from th
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections.abc import AsyncIterator, Callable, Iterable
 from contextlib import asynccontextmanager
 from typing import Final, NamedTuple
@@ -31,6 +29,7 @@ from themis_server.node.encryption import unlock
 from themis_server.node.external_store import check_store_kind, configured_etcd
 from themis_server.node.local_values import DiskMetadataCache
 from themis_server.node.peer_port import PeerAuthorizer, PeerPort
+from themis_server.polling import poll, stop_after
 from themis_server.storage.databases import dry_run
 from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import EngineError
@@ -218,17 +217,18 @@ async def _wait_until_accepted(calls: NodeCalls, comparison: Comparison, output:
     """Wait until the nodes that responded have adopted the written topology."""
     topology = comparison.topology()
     pending = {other.node_id for other in comparison.responders}
-    deadline_s = time.monotonic() + _ACCEPT_S
     me = next(iter({node.node_id for node in topology.nodes} - {other.node_id for other in comparison.others}), "")
-    while pending and time.monotonic() < deadline_s:
+
+    async def have_accepted() -> bool:
         statuses = await _fetch_statuses(calls, topology, me)
         for node_id in sorted(pending):
             status = statuses.get(node_id)
             if status is not None and status.epoch >= topology.epoch:
                 output(f"{node_id} has accepted it.")
                 pending.discard(node_id)
-        await asyncio.sleep(_POLL_S)
-    if pending:
+        return not pending
+
+    if pending and not await poll(have_accepted, _POLL_S, stop_after(_ACCEPT_S)):
         raise WriteBackRefused(
             f"The metadata is written, but {', '.join(sorted(pending))} has not accepted it within {_ACCEPT_S:.0f} s; "
             "`themis-admin status` shows why. Run the command again to resume."

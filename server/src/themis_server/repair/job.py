@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-
 from themis_server.admission.controller import JobPacer
 from themis_server.clock import Clock
 from themis_server.jobs.execution import POLL_S, Execution
@@ -11,6 +9,7 @@ from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, job_id
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import Resumer
+from themis_server.polling import poll
 from themis_server.repair.service import RepairService
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage.keys import METADATA_GROUP
@@ -73,8 +72,8 @@ class RepairJobs(Resumer):
             execution = self._registry.start(job)
         assert execution.task is not None
         await execution.task
-        while execution.job.is_active:  # after a pause, the registry gives it a new task
-            await asyncio.sleep(POLL_S)
+        # After a pause, the registry gives it a new task.
+        await poll(lambda: not execution.job.is_active, POLL_S)
 
     async def resume(self, execution: Execution) -> None:
         """Repair what is damaged."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
 from typing import cast
 
 import pytest
@@ -14,7 +13,6 @@ from themis_server.metadata import topology as topologies
 from themis_server.metadata.local_cache import InMemoryCache
 from themis_server.metadata.topology import TopologyView
 from themis_server.metadata.topology_manager import TopologyManager
-from themis_server.node import membership
 from themis_server.node.membership import MembershipMonitor
 from themis_server.peer import Counters, Identity
 from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode_hello
@@ -88,7 +86,7 @@ async def test_an_empty_founder_listens_for_former_peers_before_it_serves(monkey
     async def sleep(_):
         alone.second(*[other("prod")] * dials.count(next(seconds)))
 
-    monkeypatch.setattr(membership, "asyncio", SimpleNamespace(sleep=sleep))
+    monkeypatch.setattr("asyncio.sleep", sleep)
     assert bool(await alone.belonging.await_former_peers()) == is_refused
 
 

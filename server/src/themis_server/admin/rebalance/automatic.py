@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 from collections.abc import Callable
-from contextlib import suppress
 from functools import partial
 from typing import Final
 
@@ -21,6 +19,7 @@ from themis_server.metadata.rebalance.job import Job
 from themis_server.metadata.rebalance.policy import Decision, Observation, Settings, Timers
 from themis_server.metadata.topology import Topology
 from themis_server.observability.log import get_logger
+from themis_server.polling import poll, stop_after
 
 _LOAD_WAITS_S: Final = 15.0
 """How long a bulk load waits for a split: less than the time limit of its request."""
@@ -28,14 +27,6 @@ _REPORTS_WAIT_S: Final = 5.0
 """The part of it for the nodes' reports, which are outdated just after a start or an election."""
 _POLL_S: Final = 0.1
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=600.0)
-
-
-async def _wait_until(condition: Callable[[], bool], timeout_s: float) -> bool:
-    with suppress(TimeoutError):
-        async with asyncio.timeout(timeout_s):
-            while not condition():
-                await asyncio.sleep(_POLL_S)
-    return condition()
 
 
 class AutomaticRebalancer:
@@ -84,7 +75,7 @@ class AutomaticRebalancer:
         if size_bytes < self._settings.split_bytes / 2 or not self._settings.auto_split:
             return
         deadline_s = self._clock.monotonic_s() + _LOAD_WAITS_S
-        if not await _wait_until(self._may_split, _REPORTS_WAIT_S):
+        if not await poll(self._may_split, _POLL_S, stop_after(_REPORTS_WAIT_S)):
             return
         try:
             started = await self._start(await self._observe(), size_bytes)
@@ -92,7 +83,7 @@ class AutomaticRebalancer:
             _log.warning("rebalance.step.failed", why=str(error))
             return
         if started is not None:
-            await _wait_until(partial(self._has_ended, started), deadline_s - self._clock.monotonic_s())
+            await poll(partial(self._has_ended, started), _POLL_S, stop_after(deadline_s - self._clock.monotonic_s()))
 
     def _has_ended(self, job: Job) -> bool:
         latest = self._records.latest

@@ -17,6 +17,7 @@ backup_choice.py  which backup a restore takes
 backup_keys.py  their flags for keys
 certs.py     subcommands that issue certificates (offline)
 confirmation.py  --yes, and the question that it skips
+progress.py  the progress of a long command
 output.py    table, wide, json and yaml output
 """
 

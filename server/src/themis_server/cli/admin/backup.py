@@ -8,7 +8,7 @@ import re
 import sys
 import time
 from bisect import bisect
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from datetime import UTC, datetime
 from functools import partial
@@ -17,6 +17,12 @@ from typing import Any, Final
 
 from msgspec import UNSET
 from msgspec.structs import replace
+from tenacity import (
+    Retrying,
+    retry_if_exception,
+    retry_if_not_result,
+    wait_fixed,
+)
 
 from themis_server.backup.chunks import encode_json
 from themis_server.backup.encryption import MASTER_KEY_WARNING
@@ -38,7 +44,8 @@ from themis_server.cli.admin.backup_keys import load_keys, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.output import Column, render, table
-from themis_server.cli.admin.waiting import poll_intervals
+from themis_server.cli.admin.progress import progress
+from themis_server.cli.admin.waiting import wait_growing
 from themis_server.clock import SystemClock
 
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
@@ -65,19 +72,6 @@ _COLUMNS: Final = (
     Column("RELEASE", lambda row: row.get("release"), wide=True),
 )
 _HISTORY: Final = Column("HISTORY", lambda row: ",".join(row["histories"]) or None)
-
-
-class _Progress:
-    """Prints a line to standard error at most every few seconds."""
-
-    def __init__(self) -> None:
-        self._every_s = 1.0 if sys.stderr.isatty() else 10.0
-        self._next_s = time.monotonic() + 1.0
-
-    def show(self, text: str) -> None:
-        if time.monotonic() >= self._next_s:
-            self._next_s = time.monotonic() + self._every_s
-            _say(text)
 
 
 def create(client: Client, options: argparse.Namespace) -> int:
@@ -116,9 +110,9 @@ def request(client: Client, options: argparse.Namespace) -> int:
 
 
 def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
-    progress, entities, total = _Progress(), 0, 0
+    entities, total = 0, 0
     path = "/api/admin/backups" + ("?encrypted=true" if repository.keys else "")
-    with client.stream("POST", path, basis) as read, closing(BackupWriter(repository)) as writer:
+    with client.stream("POST", path, basis) as read, closing(BackupWriter(repository)) as writer, progress() as show:
         for frame in read_frames(read):
             writer.add(frame)
             if isinstance(frame, Begin):
@@ -129,7 +123,7 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
                     _say(f"this is a full backup: {frame.why_full}")
             elif isinstance(frame, Content):
                 entities += frame.entities
-                progress.show(f"copied {entities:,} entities" + (f" of {total:,}" if entities <= total else ""))
+                show(f"copied {entities:,} entities" + (f" of {total:,}" if entities <= total else ""))
         return writer.result()
 
 
@@ -239,17 +233,20 @@ def restore(client: Client, options: argparse.Namespace) -> int:
         _say(f"note: {note}")
     if job := status.get("job_id"):
         _say(f"its job is {job}")
-    progress, pauses = _Progress(), poll_intervals(_POLL_S)
     total = sum([file.size_bytes for files in chunks for _, file in files])
-    try:
-        if job and status["state"] != "done":
-            status = _send(client, path, body)
+
+    def load(show: Callable[[str], None]) -> None:
+        """Send the missing chunks, until the cluster has all."""
+        nonlocal status
         while status["state"] != "done":
             missing = [
                 (position, number, files[number])
                 for position, (files, loaded) in enumerate(zip(chunks, status["chunks"], strict=True))
                 for number in range(loaded, len(files))
             ]
+            if not missing:
+                show(f"building indexes: {status['indexed']:.0%}")
+                return
             left = sum([file.size_bytes for _, _, (_, file) in missing])
             # A node that has restarted ignores chunks until it gets those that it had only collected.
             sent = accumulate([file.size_bytes for _, _, (_, file) in missing])
@@ -259,13 +256,19 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                     target = f"/api/admin/restores/{status['restore_id']}/chunks?position={position}&number={number}"
                     _send(client, target, read.result())
                     left -= file.size_bytes
-                    progress.show(
-                        f"loading {plan.definitions.collections[position].label}: {1 - left / total:.0%} in all"
-                    )
-            if not missing:
-                progress.show(f"building indexes: {status['indexed']:.0%}")
-                time.sleep(next(pauses))
+                    show(f"loading {plan.definitions.collections[position].label}: {1 - left / total:.0%} in all")
             status = _send(client, path, body)
+
+    def advance(show: Callable[[str], None]) -> bool:
+        nonlocal status
+        status = _send(client, path, body)
+        load(show)
+        return bool(status["state"] == "done")
+
+    try:
+        if status["state"] != "done":
+            with progress() as show:
+                Retrying(retry=retry_if_not_result(bool), wait=wait_growing(_POLL_S))(advance, show)
     except DamagedBackupError as error:
         raise AdminError(f"{error}; drop the restoring_* collections; {_CHOOSE_ANOTHER}") from None
     except (AdminError, BackupError, KeyboardInterrupt) as error:
@@ -347,33 +350,34 @@ def _lineage_ends(client: Client) -> list[BackupId]:
 
 def _check_files(repository: Repository, files: Sequence[tuple[str, File]]) -> None:
     """Read all files of a restore, so that damage is found before the cluster is changed."""
-    progress = _Progress()
-    with repository.read_ahead(files) as reads:
+    with repository.read_ahead(files) as reads, progress() as show:
         for count, read in enumerate(reads, 1):
             read.result()
-            progress.show(f"checked {count:,} of {len(files):,} files")
+            show(f"checked {count:,} of {len(files):,} files")
 
 
 def _send(client: Client, path: str, body: bytes) -> Any:
     """Send a step of a restore, which is safe to repeat, until the cluster takes it."""
-    deadline_s, progress = time.monotonic() + _RETRY_FOR_S, _Progress()
-    while True:
-        try:
-            return client.request("POST", path, body)
-        except ResponseError as error:
-            is_transient = error.status in _RETRYABLE or error.code == "metadata_conflict"
-            if error.code == "job_conflict":  # it is paused
-                deadline_s = time.monotonic() + _RETRY_FOR_S
-                progress.show(str(error))
-            elif is_transient and time.monotonic() <= deadline_s:
-                _say(f"retrying: {error}")
-            else:
-                raise
-        except UnreachableError as error:
-            if time.monotonic() > deadline_s:
-                raise
-            _say(f"retrying: {error}")
-        time.sleep(_RETRY_S)
+    deadline_s, was_paused = time.monotonic() + _RETRY_FOR_S, False
+
+    def should_retry(error: BaseException) -> bool:
+        nonlocal deadline_s, was_paused
+        if isinstance(error, ResponseError) and error.code == "job_conflict":  # it is paused
+            if not was_paused:
+                _say(str(error))
+            deadline_s, was_paused = time.monotonic() + _RETRY_FOR_S, True
+            return True
+        is_transient = isinstance(error, UnreachableError) or (
+            isinstance(error, ResponseError) and (error.status in _RETRYABLE or error.code == "metadata_conflict")
+        )
+        if not is_transient or time.monotonic() > deadline_s:
+            return False
+        _say(f"retrying: {error}")
+        return True
+
+    return Retrying(retry=retry_if_exception(should_retry), wait=wait_fixed(_RETRY_S))(
+        client.request, "POST", path, body
+    )
 
 
 def _row(backup: BackupId, state: str) -> dict[str, Any]:

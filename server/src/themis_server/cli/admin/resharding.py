@@ -6,15 +6,24 @@ import argparse
 import math
 import re
 import sys
-import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Final
 from urllib.parse import quote, urlsplit
 
+from tenacity import (
+    RetryError,
+    Retrying,
+    retry_if_exception,
+    retry_if_result,
+    stop_after_attempt,
+    stop_after_delay,
+    wait_incrementing,
+)
+
 from themis_server._generated.placement import HASH_MAX
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, TlsFiles, UnreachableError
 from themis_server.cli.admin.output import format_duration, render
-from themis_server.cli.admin.waiting import poll_intervals
+from themis_server.cli.admin.waiting import wait_growing
 from themis_server.cli.output import print_text
 
 _REBALANCE: Final = "/api/admin/rebalance"
@@ -207,24 +216,34 @@ class _StatusPrinter:
 
 def _follow(client: Client, response: Any, show: Callable[[Any], object], timeout_s: float | None) -> Any:
     """Poll until a rebalance has ended, showing each change. Restarts and elections do not end the wait."""
-    deadline_s = math.inf if timeout_s is None else time.monotonic() + timeout_s
-    pauses, rebalance_id, shown = poll_intervals(_POLL_S, deadline_s), response["rebalance_id"], ""
-    while response["state"] in _ACTIVE:
+    limit_s = math.inf if timeout_s is None else timeout_s
+    rebalance_id, shown = response["rebalance_id"], ""
+
+    def is_active() -> bool:
+        nonlocal response, shown
+        if shown:  # the caller has fetched the first state
+            try:
+                response = client.get(_REBALANCE)
+            except (UnreachableError, ResponseError) as error:
+                if isinstance(error, ResponseError) and error.status != _UNAVAILABLE:
+                    raise
+                print(error.summary, file=sys.stderr)
+        if response.get("rebalance_id") != rebalance_id:
+            raise AdminError(f"rebalance {rebalance_id} has ended and another has started; see rebalance-status")
+        if response["state"] not in _ACTIVE:
+            return False
         if (text := _describe(response)) != shown:
             show(response)
             sys.stdout.flush()
             shown = text
-        if time.monotonic() >= deadline_s:
-            raise AdminError(f"timed out after {timeout_s:g} s (the rebalance continues): {response['status']}")
-        time.sleep(next(pauses))
-        try:
-            response = client.get(_REBALANCE)
-        except (UnreachableError, ResponseError) as error:
-            if isinstance(error, ResponseError) and error.status != _UNAVAILABLE:
-                raise
-            print(error.summary, file=sys.stderr)
-        if response.get("rebalance_id") != rebalance_id:
-            raise AdminError(f"rebalance {rebalance_id} has ended and another has started; see rebalance-status")
+        return True
+
+    try:
+        Retrying(retry=retry_if_result(bool), wait=wait_growing(_POLL_S, limit_s), stop=stop_after_delay(limit_s))(
+            is_active
+        )
+    except RetryError:
+        raise AdminError(f"timed out after {limit_s:g} s (the rebalance continues): {response['status']}") from None
     return response
 
 
@@ -306,20 +325,23 @@ def _table_problems(shards: Sequence[Mapping[str, Any]]) -> Iterator[str]:
 
 
 def _verify(client: Client, name: str, *, checksums: bool) -> Any:
-    path, attempts = f"{_shard_path(name)}/verify", 0
-    while True:
-        try:
-            result = client.request("POST", path, {"checksums": checksums})
-            while result.get("cursor"):
-                result = client.request("POST", path, {"cursor": result["cursor"]})
-        except ResponseError as error:
-            if error.status != _UNAVAILABLE:
-                raise
-            if (attempts := attempts + 1) == _VERIFY_ATTEMPTS:
-                return {"shard_id": name, "replicas": [], "problems": [f"it could not be verified: {error}"]}
-            time.sleep(_POLL_S * attempts)
-        else:
-            return result
+    path = f"{_shard_path(name)}/verify"
+
+    def verify() -> Any:
+        result = client.request("POST", path, {"checksums": checksums})
+        while result.get("cursor"):
+            result = client.request("POST", path, {"cursor": result["cursor"]})
+        return result
+
+    try:
+        return Retrying(
+            retry=retry_if_exception(lambda error: isinstance(error, ResponseError) and error.status == _UNAVAILABLE),
+            wait=wait_incrementing(_POLL_S, _POLL_S),
+            stop=stop_after_attempt(_VERIFY_ATTEMPTS),
+        )(verify)
+    except RetryError as error:
+        problem = f"it could not be verified: {error.last_attempt.exception()}"
+        return {"shard_id": name, "replicas": [], "problems": [problem]}
 
 
 def _describe_verification(result: Mapping[str, Any]) -> str:

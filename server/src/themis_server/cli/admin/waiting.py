@@ -5,13 +5,22 @@ from __future__ import annotations
 import argparse
 import math
 import sys
-import time
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections.abc import Callable, Mapping, Set
 from typing import Any
 from urllib.parse import quote
 
+from tenacity import (
+    RetryCallState,
+    RetryError,
+    Retrying,
+    retry_if_result,
+    stop_after_delay,
+    wait_exponential,
+)
+
 from themis_server.cli.admin.client import AdminError, Client, NotFoundError, UnreachableError
 from themis_server.ids import machine_of
+from themis_server.polling import poll_blocking
 
 _POLL_S = 0.5
 _POLL_MAX_S = 2.0
@@ -196,26 +205,22 @@ def until_up(client: Client, options: argparse.Namespace, node: str) -> None:
 
 def is_gone(client: Client, node: str) -> bool:
     """Return whether a member has stopped. One that is silent may only be slow, so wait for its lease to expire."""
-    deadline_s = time.monotonic() + _LEASE_WAIT_S
-    while True:
+
+    def known_health() -> str:
         described = client.get(f"/api/admin/nodes/{quote(node)}")
         if described.get("details") is not None or described["node"]["state"] == "joining":
-            return False
-        if described["node"]["health"] == "down":
-            return True
-        if time.monotonic() >= deadline_s:
-            raise AdminError(
-                f"{node} does not respond, but is not reported down yet; nothing was changed, so try again"
-            )
-        time.sleep(_POLL_S)
+            return "alive"
+        return "down" if described["node"]["health"] == "down" else ""
+
+    if health := poll_blocking(known_health, _POLL_S, _LEASE_WAIT_S):
+        return health == "down"
+    raise AdminError(f"{node} does not respond, but is not reported down yet; nothing was changed, so try again")
 
 
-def poll_intervals(first_s: float, deadline_s: float = math.inf) -> Iterator[float]:
-    """Yield pauses that grow, because a status request costs the cluster work. None ends after the deadline."""
-    interval_s = first_s
-    while True:
-        yield max(min(interval_s, deadline_s - time.monotonic()), 0)
-        interval_s = min(interval_s * 1.2, _POLL_MAX_S)
+def wait_growing(first_s: float, timeout_s: float = math.inf) -> Callable[[RetryCallState], float]:
+    """Return pauses that grow, because a status request costs the cluster work. None ends after the timeout."""
+    growing = wait_exponential(first_s, max=_POLL_MAX_S, exp_base=1.2)
+    return lambda state: max(min(growing(state), timeout_s - (state.seconds_since_start or 0)), 0)
 
 
 def poll(
@@ -228,18 +233,23 @@ def poll(
     """
     if not options.wait:
         return
-    deadline_s = time.monotonic() + options.timeout
     shown = ""
-    for pause_s in poll_intervals(_POLL_S, deadline_s):
+
+    def check() -> str:
+        nonlocal shown
         try:
             status = pending()
         except UnreachableError as error:  # the endpoint may be the node that is restarting
             status = error.summary
-        if not status:
-            return
-        if status != shown:
+        if status and status != shown:
             print(status, file=sys.stderr, flush=True)
             shown = status
-        if time.monotonic() >= deadline_s:
-            raise AdminError(f"timed out after {options.timeout:g} s ({on_timeout}): {status}")
-        time.sleep(pause_s)
+        return status
+
+    timeout_s = options.timeout
+    try:
+        Retrying(retry=retry_if_result(bool), wait=wait_growing(_POLL_S, timeout_s), stop=stop_after_delay(timeout_s))(
+            check
+        )
+    except RetryError:
+        raise AdminError(f"timed out after {timeout_s:g} s ({on_timeout}): {shown}") from None

@@ -10,11 +10,15 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import product
 from typing import Any, Final, NamedTuple
 
 import orjson
 from msgspec.structs import replace
+from tenacity import (
+    stop_after_attempt,
+)
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
@@ -32,6 +36,7 @@ from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
+from themis_server.polling import poll
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.replica import Replica
 from themis_server.shard.schema_validation import FIRST_MAX
@@ -133,12 +138,12 @@ class ReferenceValidator:
         """
         await self._fence([child.id for child in children], revision)
         for child in children:
-            needed = [key.index for key in self._catalog.foreign_keys.defined_at(revision, [child.id])]
-            for _ in range(_INDEX_POLLS if needed else 0):
-                progress = await build_progress(self._shards, child)
-                if all([progress.get(number) == 1 for number in needed]):
-                    break
-                await asyncio.sleep(_POLL_INTERVAL_S)
+            if needed := [key.index for key in self._catalog.foreign_keys.defined_at(revision, [child.id])]:
+                await poll(partial(self._are_built, child, needed), _POLL_INTERVAL_S, stop_after_attempt(_INDEX_POLLS))
+
+    async def _are_built(self, child: Collection, indexes: Sequence[int]) -> bool:
+        progress = await build_progress(self._shards, child)
+        return all([progress.get(number) == 1 for number in indexes])
 
     async def _fence(self, children: Sequence[int], revision: int) -> None:
         keys = self._catalog.foreign_keys.defined_at(revision, children)
