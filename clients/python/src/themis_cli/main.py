@@ -22,6 +22,7 @@ _COMMANDS: Final = {
     "schema": ("themis_cli.schema.command", "dump, compare and apply the definitions of a namespace"),
     "migrate": ("themis_cli.migrations.command", "run numbered schema and AQL files once each"),
     "changes": ("themis_cli.changes_command", "follow the changes to a collection"),
+    "convert": ("themis_cli.convert_command", "rewrite decimals, durations and times that are stored as text"),
     "mcp": ("themis_cli.assistants.command", "serve AI assistants over the Model Context Protocol"),
 }
 """For each subcommand, the module that defines DESCRIPTION, add_flags and run, and its help line."""
