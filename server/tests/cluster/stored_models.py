@@ -2,64 +2,38 @@
 
 from __future__ import annotations
 
-from typing import Any
+import os
+import subprocess
+import sys
 
-import httpx
 import pytest
 
+from server.tests.cluster import released_models
 from server.tests.cluster.harness import Cluster, until
+from server.tests.cluster.released_models import INDEXES, PLOTS, POINTS, plot
 from themis import SchemaViolation, ThemisClient
+from tools import previous
 from tools.cluster.state import NodeState
-
-_PLOTS = 120
-_INDEXES: dict[str, dict[str, Any]] = {
-    "by_n": {"fields": ["n"], "stored": ["tags"]},
-    "by_tag": {"fields": ["tags[*]"], "sparse": True},
-    "by_shape": {"fields": ["shape"], "type": "geo"},
-    "by_place": {"fields": ["lat", "lon"], "type": "geo"},
-    "by_end": {"fields": ["ends"], "type": "ttl"},
-}
-_SCHEMA = {"required": ["sku"], "properties": {"stock": {"default": 0}, "mail": {"format": "email"}}}
-_FORMAT_ASSERTION = {"$vocabulary": {"https://json-schema.org/draft/2020-12/vocab/format-assertion": True}}
-_POINTS = [{"time": 1_900_000_000_000 + n, "usage": n / 4} for n in range(50)]
 
 
 def _client(node: NodeState) -> ThemisClient:
     return ThemisClient([node.endpoint], namespace="models", timeout=60)
 
 
-def _plot(number: int) -> dict[str, Any]:
-    """Return a triangle at its own longitude: counter-clockwise, clockwise, or in a collection."""
-    ring = [[number, 10], [number + 0.5, 10], [number, 10.5], [number, 10]]
-    shape: dict[str, Any] = {"type": "Polygon", "coordinates": [ring[::-1] if number % 3 else ring]}
-    if number % 3 == 2:
-        shape = {"type": "GeometryCollection", "geometries": [shape]}
-    return {"n": number, "tags": [f"t{number}"], "shape": shape, "lat": 10, "lon": number, "ends": "2999-01-01"}
-
-
 def fill(node: NodeState) -> None:
-    """Store all of it through a node."""
-    with _client(node) as db:
-        db.collection("plots").put_many({f"p{number}": _plot(number) for number in range(_PLOTS)})
-        for name, index in _INDEXES.items():
-            db.create_index("plots", name=name, **index)
-        db.create_collection("goods", "relational")
-        enforces_formats = httpx.get(f"{node.endpoint}/version", verify=False).json()["server"].startswith("0.3.")
-        db.set_schema("goods", _SCHEMA if enforces_formats else _SCHEMA | _FORMAT_ASSERTION, primary_key=["sku"])
-        db.put("relational", "goods", "tea", {"sku": "tea"})
-        db.put("graph", "borders", "b", {"_from": "plots/p1", "_to": "plots/p2"})
-        db.append_points("cpu", _POINTS, tags={"host": "a"})
-        until(lambda: _are_ready(db), "the indexes")
+    """Store all of it through a node of any release."""
+    environment = os.environ | {"PYTHONPATH": str(previous.prepare("0.7").home / "clients/python/src")}
+    subprocess.run([sys.executable, "-P", released_models.__file__, node.endpoint], env=environment, check=True)
 
 
 def _are_ready(db: ThemisClient) -> bool:
-    return all(db.get_index("plots", name).state == "ready" for name in _INDEXES)
+    return all(db.get_index("plots", name).state == "ready" for name in INDEXES)
 
 
 def indexes_are_sound(node: NodeState) -> None:
     """Have every node compare its indexes with its documents."""
     with _client(node) as db:
-        for name in _INDEXES:
+        for name in INDEXES:
             verified = db.verify_index("plots", name)
             assert (verified.sound, list(verified.missing)) == (True, []), name
 
@@ -84,9 +58,7 @@ def is_whole(node: NodeState) -> None:
     geo_index_is_rebuilt(node)
     with _client(node) as db:
         indexes_are_sound(node)
-        assert db.query("FOR p IN plots SORT p.n RETURN UNSET(p, '_key', '_id', '_rev')") == [
-            *map(_plot, range(_PLOTS))
-        ]
+        assert db.query("FOR p IN plots SORT p.n RETURN UNSET(p, '_key', '_id', '_rev')") == [*map(plot, range(PLOTS))]
         for condition in (
             "p.n == 31",
             "'t31' IN p.tags",
@@ -96,7 +68,7 @@ def is_whole(node: NodeState) -> None:
             until(lambda query=query: _reads_few(db, query), f"an index to serve {condition}")  # type: ignore[misc]
         assert db.query("FOR p IN OUTBOUND 'plots/p1' borders RETURN p.n") == [2]
         (series,) = db.query_points("cpu")
-        assert list(series.values["usage"]) == [point["usage"] for point in _POINTS]
+        assert list(series.values["usage"]) == [point["usage"] for point in POINTS]
 
         assert db.get("relational", "goods", "tea") == {"sku": "tea", "stock": 0}
         with pytest.raises(SchemaViolation) as refused:
@@ -111,4 +83,4 @@ def _reads_few(db: ThemisClient, query: str) -> bool:
     """Whether a query reads only what is near: the entries of release 0.3 led to two thirds of the shapes."""
     found = db.query(query)
     assert found == [31]
-    return found.stats.documents_scanned + found.stats.documents_looked_up < _PLOTS / 3
+    return found.stats.documents_scanned + found.stats.documents_looked_up < PLOTS / 3

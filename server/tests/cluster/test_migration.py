@@ -153,7 +153,7 @@ def test_the_guide_leads_from_one_old_node_to_three_with_16_shards_and_back(tmp_
         with ThemisClient([guide.endpoint]) as db:
             db.collection("orders").put_many(_ORDERS)
         patient = Clients(stack, guide, "patient", "100")
-        before_upgrade = patient.progress()
+        patient.progress()
 
         guide.run("Upgrade the node")
         default = Clients(stack, guide, "plain")
@@ -183,12 +183,10 @@ def test_the_guide_leads_from_one_old_node_to_three_with_16_shards_and_back(tmp_
         with ThemisClient([guide.endpoint]) as db:
             assert db.get("document", "users", "users:123") == {"id": "users:123", "name": "Alice"}
 
-        guide.run("Return to 0.6")
+        written = {name: guide.documents(name) for name in ("orders", "patient", "plain", "users")}
+        guide.run("Return to 0.7")
         assert guide.releases() == [before.version]
-        assert guide.documents("orders") == _ORDERS
-        kept = guide.documents("patient")
-        assert all(kept[key]["number"] >= number for key, number in before_upgrade.items())
+        assert {name: guide.documents(name) for name in written} == written
         with ThemisClient([guide.endpoint]) as db:
-            assert {collection.name for collection in db.list_collections()} == {"orders", "patient"}
             db.put("document", "orders", "again", {})
         assert not guide.unread

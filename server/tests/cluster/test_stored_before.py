@@ -176,7 +176,8 @@ def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tm
 
 
 def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_path: Path, before: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=before) as cluster:
+    settings = {"cluster.auto_finalize": "true"}
+    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=before, settings=settings) as cluster:
         stored = fill(cluster, cluster.nodes[0])
         stored_models.fill(cluster.nodes[0])
         for node in cluster.nodes:

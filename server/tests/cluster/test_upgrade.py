@@ -28,7 +28,7 @@ from robustness.survey import when_quiet
 from robustness.workloads.callers import NAMESPACE
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, join_token, keyed, newcomer, until, urn
-from server.tests.encryption import need_extension
+from server.tests.encryption import contents, need_extension
 from themis import ThemisClient
 from themis.errors import ThemisError
 from themis_server import __version__
@@ -109,7 +109,7 @@ def restart_as(cluster: Cluster, node: NodeState, program: str) -> None:
 
 def _runs_before(node: NodeState) -> bool:
     """Whether the process of a node is the release before, by the interpreter that it runs on."""
-    return str(previous.known().home).encode() in Path(f"/proc/{node.pid}/cmdline").read_bytes()
+    return str(previous.known().home.resolve()).encode() in Path(f"/proc/{node.pid}/cmdline").read_bytes()
 
 
 def nothing_lost(cluster: Cluster, told: Told) -> None:
@@ -143,15 +143,62 @@ def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(
 
 
 @pytest.mark.usefixtures("plaintext_nodes")
-def test_a_node_goes_back_while_the_upgrade_is_under_way(tmp_path: Path, before: str) -> None:
-    """Two of three are upgraded, one of them goes back, and in the end all do: no step needs the one after it."""
-    with Cluster.formed(tmp_path / "cluster", program=before) as cluster:
-        one, two, _ = cluster.nodes
-        with clients(cluster) as told:
-            for node, program in ((one, ""), (two, ""), (one, before), (two, before)):
-                restart_as(cluster, node, program)
-                time.sleep(_LOAD_S)
+@pytest.mark.parametrize("had_defaults", [True, False])
+def test_all_nodes_go_back_under_load_until_it_is_finalized(tmp_path: Path, before: str, had_defaults: bool) -> None:
+    """They go back as the upgrade steps leave them, without the setting `defaults`, and behave as they did."""
+    (plain := tmp_path / "themis-server").symlink_to(before)  # `tools.node_defaults` gives it no variable
+    with Cluster.formed(tmp_path / "cluster", shards=2, program=before if had_defaults else str(plain)) as cluster:
+        first = cluster.nodes[0]
+
+        def advice() -> str:
+            return " ".join(cluster.ask(first, "GET", "/api/admin/status").json().get("recommendations", []))
+
+        advice_before = advice()
+        assert ("lacks overload protection" in advice_before) != had_defaults
+        with clients(cluster, 2) as told:
+            for program in ("", str(plain), ""):
+                for node in cluster.nodes:
+                    restart_as(cluster, node, program)
+                if program:
+                    until(lambda: advice() == advice_before, "the settings from before the upgrade")
+                else:
+                    until(lambda: "upgrade finalize" in advice(), "the advice to finalize")
+
+            assert f"release {MAJOR}.{MINOR}" in cluster.admin("upgrade", "finalize", node=first).stdout
+
         nothing_lost(cluster, told)
+        assert advice() == ""
+        cluster.stop(first)
+        cluster.install(first, str(plain))
+        with pytest.raises(ClusterError, match="cannot be downgraded"):
+            cluster.start(first)
+
+
+@pytest.mark.usefixtures("plaintext_nodes")
+def test_an_upgrade_to_the_release_before_must_be_finalized_first(tmp_path: Path, before: str) -> None:
+    # Compiling a real one takes a minute, and only the number of its release matters here.
+    claim = f"import sys, themis_server; themis_server.__version__ = '{MAJOR}.{MINOR - 2}.0';"
+    (oldest := tmp_path / "themis-server").write_text(Path(before).read_text().replace("import sys;", claim))
+    oldest.chmod(0o700)
+    with Cluster.formed(tmp_path / "cluster", shards=1, program=str(oldest)) as cluster:
+        first = cluster.nodes[0]
+        assert cluster.put(first, urn(1), {"n": 1}).status_code == 201
+        for node in cluster.nodes:
+            restart_as(cluster, node, before)
+        cluster.stop(first)
+        stored = contents(Path(first.data))
+
+        cluster.install(first)
+        with pytest.raises(ClusterError, match=r"is not finalized; .* run `themis-admin upgrade finalize`"):
+            cluster.start(first)
+
+        assert process.wait_gone(first)
+        assert contents(Path(first.data)) == stored
+        cluster.install(first, before)
+        cluster.start(first)
+        assert f"release {MAJOR}.{MINOR - 1}" in cluster.admin("upgrade", "finalize", node=first).stdout
+        restart_as(cluster, first, "")
+        assert cluster.get(first, urn(1)).json() == {"n": 1}
 
 
 @pytest.mark.slow
@@ -169,8 +216,9 @@ def test_a_rebalance_among_both_releases_leaves_equal_replicas(tmp_path: Path, b
         nothing_lost(cluster, told)
 
 
-def test_a_node_alone_is_upgraded_by_one_start_and_goes_back_with_what_it_kept(tmp_path: Path, before: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=1, program=before) as cluster:
+def test_a_node_alone_that_finalizes_by_itself_goes_back_with_what_it_kept(tmp_path: Path, before: str) -> None:
+    settings = {"cluster.auto_finalize": "true"}
+    with Cluster.formed(tmp_path / "cluster", nodes=1, program=before, settings=settings) as cluster:
         (node,) = cluster.nodes
         key = str(uuid.uuid4())
         old = cluster.put(node, urn(1), {"n": 1}, **{"Idempotency-Key": key}).json()
@@ -192,30 +240,6 @@ def test_a_node_alone_is_upgraded_by_one_start_and_goes_back_with_what_it_kept(t
         assert cluster.get(node, urn(1)).json() == {"n": 1}
         assert cluster.get(node, urn(2)).status_code == 404
         assert cluster.put(node, urn(3), {"n": 3}).status_code == 201
-
-
-@pytest.mark.full
-@pytest.mark.usefixtures("plaintext_nodes")
-@pytest.mark.parametrize("nodes", [1, 3])
-def test_with_the_defaults_all_nodes_go_back_until_it_is_finalized(tmp_path: Path, before: str, nodes: int) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=nodes, replicas=nodes, shards=2, program=before) as cluster:
-        first, written = cluster.nodes[0], 0
-        for program in ("", before, ""):
-            for node in cluster.nodes:
-                restart_as(cluster, node, program)
-                written += 1
-                assert cluster.put(node, urn(written), {"n": written}).status_code == 201
-            assert ("upgrade finalize" in cluster.admin("status").stdout) == (program == "")
-        assert not list(Path(first.data).glob("before-*"))
-
-        assert f"release {MAJOR}.{MINOR}" in cluster.admin("upgrade", "finalize", node=first).stdout
-
-        assert "advice" not in cluster.admin("status", node=first).stdout
-        assert [cluster.get(first, urn(n + 1)).json()["n"] for n in range(written)] == list(range(1, written + 1))
-        cluster.stop(first)
-        cluster.install(first, before)
-        with pytest.raises(ClusterError, match="cannot be downgraded"):
-            cluster.start(first)
 
 
 def _leads(cluster: Cluster, node: NodeState) -> int:

@@ -373,7 +373,7 @@ def test_upgrade_rollback_and_finalize(installer: Installer) -> None:
 @pytest.mark.full
 def test_a_single_node_returns_to_its_copies_and_is_encrypted(installer: Installer) -> None:
     need_extension()
-    cluster = installer.install({}, size=1, release=PREVIOUS)
+    cluster = installer.install({"cluster.auto_finalize": True}, size=1, release=PREVIOUS)
     cluster.release = CURRENT
     cluster.roll_out()
     cluster.query("REMOVE 'o1' IN orders")

@@ -191,7 +191,8 @@ def test_a_scan_that_timed_out_is_listed_with_the_command_for_its_index(shop: As
 
 
 def test_many_queries_at_once_are_all_answered(fleet: Fleet) -> None:
-    crowd = Asking(fleet.start(settings={"query.running_max": 2, "limits.connections_per_address_max": 300}))
+    room = {"limits.connections_per_address_max": 300, "limits.waiting_requests_max": 300}
+    crowd = Asking(fleet.start(settings=room | {"query.running_max": 2}))
     crowd.fill("items", 100)
     waiting = [
         crowd.in_background("FOR i IN items FILTER i.n < @n RETURN i.n", params={"n": n % 50}) for n in range(200)
