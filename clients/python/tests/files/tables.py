@@ -111,7 +111,7 @@ PROGRAMS: Final = {
     "Excel, France, with thousands": replace(_FRENCH, encoding="utf-8-sig", thousands="\u202f"),
     "Excel, Switzerland": replace(_GERMAN, decimal=".", thousands="'"),
     "Excel, Spain": replace(_FRENCH, yes="VERDADERO", no="FALSO"),
-    "Excel, Mac, of old": replace(_GERMAN, encoding="mac_roman", newline="\r", quoting=csv.QUOTE_ALL),
+    "Excel, Mac, of old": replace(_GERMAN, encoding="mac-roman", newline="\r", quoting=csv.QUOTE_ALL),
     "Excel, MS-DOS": replace(_GERMAN, encoding="cp850"),
     "LibreOffice": CsvStyle(newline="\n", quoting=csv.QUOTE_ALL, yes="TRUE", no="FALSE"),
     "LibreOffice, Germany": replace(

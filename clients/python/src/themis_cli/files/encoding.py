@@ -1,15 +1,12 @@
-"""Detects the character encoding of a file and decodes it.
-
-A file that is valid UTF-8 throughout is UTF-8. Otherwise it is Windows-1252 if every non-ASCII word decodes to a
-plausible Western European word. In all other cases the user must choose the encoding.
-"""
+"""Decodes a text file, in the encoding that the user or chardet names."""
 
 from __future__ import annotations
 
 import codecs
 import io
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
+from string import ascii_letters
 from typing import Final, NamedTuple
 from unicodedata import normalize
 
@@ -19,62 +16,28 @@ from themis_cli.files.source import InputFile
 __all__ = ["Encoding", "detect_encoding", "read_lines", "read_text_chunks"]
 
 _CHUNK_BYTES: Final = 1 << 20
-_HEAD_BYTES: Final = 4096
+_SAMPLE_BYTES: Final = 1 << 16
+_CONTEXT_BYTES: Final = 20
 _WORDS_SHOWN: Final = 3
-_BOMS: Final = (
-    (codecs.BOM_UTF8, "utf-8-sig", "UTF-8"),
-    (codecs.BOM_UTF32_LE, "utf-32", "UTF-32"),
-    (codecs.BOM_UTF16_LE, "utf-16", "UTF-16"),
-    (codecs.BOM_UTF16_BE, "utf-16", "UTF-16"),
-)
-_WINDOWS: Final = "cp1252"
 _CANDIDATES: Final = (
-    ("cp1250", "Central Europe, Windows"),
-    ("cp1251", "Cyrillic, Windows"),
-    ("cp1253", "Greek, Windows"),
-    ("cp1254", "Turkish, Windows"),
-    ("mac_roman", "old Macs"),
-    ("cp850", "DOS"),
-    ("shift_jis", "Japanese"),
-    ("gb18030", "Chinese"),
-    ("big5", "Chinese, Taiwan"),
-    ("euc_kr", "Korean"),
-    (_WINDOWS, "Western Europe, Windows"),
+    *("ascii", "utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"),
+    *("cp1250", "cp1251", "cp1252", "cp1253", "cp1254", "cp1255", "cp1256", "cp1257", "cp874"),
+    *("cp932", "euc_jp", "gb18030", "big5", "cp949", "mac_roman", "cp850", "koi8-r", "iso8859-2"),
 )
-
-_FOREIGN_WORD: Final = re.compile(rb"[A-Za-z\x80-\xff]*[\x80-\xff][A-Za-z\x80-\xff]*")
-_GERMAN: Final = re.compile(r"[A-Za-zÄÖÜäöüß]+")
-_SIGNS_BY_WORDS: Final = re.compile(
-    # Symbols that occur next to words, not inside them: quotes, dashes, currencies, units.
-    r"[\u00a0€„“”‚‘’«»‹›–—…•·°§©®™£¥¡¿ªº]*([A-Za-zÀ-ÖØ-öø-üßŒœŠšŽž]*[°²³µ]?)[\u00a0€“”‘’«»‹›–—…•·°§©®™£ªº]*"
-)
-_IMPLAUSIBLE: Final = re.compile(
-    "[ÐÝÞðýþ]"  # Icelandic; and much more often Turkish, Czech or Cyrillic in another encoding
-    "|[a-zß-öø-ÿœšž][À-ÖØ-ÞŒŠŽ]"  # a capital inside a word
-    "|[À-ÖØ-öø-ÿŒœŠšŽž]{3}"
-    "|[šž](?=[a-zß-ÿ])"
-    # Central European letters misdecoded into positions unknown to Western languages: Kateøina, Gdañsk, Èapek.
-    "|[øØ][aiouyáéíóú]|[aeiouyáéíóú]ø|[èÈ][aeiouyáéíóú]|[ìù][a-z]|ñ(?![aeiouáéíóú])|õ(?!e)|[iyu]æ|aá|áe"
-)
-_ALPHABETS: Final = tuple(
-    frozenset(letters)
-    for letters in (
-        "äöüßéè",
-        "àâæçéèêëîïôœùûü",
-        "áéíóúüñ",
-        "àçèéíïòóúü",
-        "áâãàçéêíóôõú",
-        "àèéìîòóù",
-        "åäöæøéü",
-        "éëïöüèêó",
-        "šžéáí",
-    )
-)
-_APOSTROPHE: Final = re.compile(r"(?<=[A-Za-zÀ-ÿ])[’´\u00a0–—-](?=[A-ZÀ-Þa-zß-ÿ])")
+"""What spreadsheets and databases save. Each further one would win some small files by chance."""
+_WESTERN: Final = "cp1252"
+_LEAD: Final = 4.0
+_WESTERN_LEAD: Final = 1.1
+"""The factor by which chardet's confidence in a reading must exceed that in the next, or the user is asked."""
+_CONFIDENCE_MIN: Final = 0.05
+"""Below this, only the most common encoding is accepted."""
+_LETTERS: Final = f"{ascii_letters} ".encode()
+_FROM_NON_ASCII: Final = re.compile(rb"[\x80-\xff][ 0-9\x40-\xff]*")
+"""The rest of a phrase, which includes the ASCII bytes of multibyte characters."""
 
 
 class Encoding(NamedTuple):
-    """An encoding: its Python codec, its display name, and the words from which it was detected."""
+    """An encoding: its Python codec, its display name, and some words if it is a guess."""
 
     codec: str
     name: str
@@ -85,16 +48,32 @@ def detect_encoding(source: InputFile, requested: str | None, resolve: Ambiguity
     """Detect or validate a file's encoding. Raises FileError if it is invalid, AmbiguousInputError if unclear."""
     if requested is not None:
         return _validate_encoding(source, requested)
-    with source.open() as stream:
-        head = stream.read(_HEAD_BYTES)
-    for bom, codec, name in _BOMS:
-        if head.startswith(bom):
-            return Encoding(codec, name)
-    zeros = (head[::2].count(0), head[1::2].count(0))
-    if max(zeros) > len(head) // 5:
-        return Encoding("utf-16-be" if zeros[0] > zeros[1] else "utf-16-le", "UTF-16")
-    at = _first_invalid_byte(source, "utf-8")
-    return Encoding("utf-8", "UTF-8") if at is None else _detect_legacy_encoding(source, at, resolve)
+    import chardet
+
+    sample = _sample(source)
+    ranking = chardet.detect_all(
+        sample, ignore_threshold=True, max_bytes=_SAMPLE_BYTES, include_encodings=_CANDIDATES, compat_names=False
+    )
+    confidences = {one["encoding"]: one["confidence"] for one in ranking if one["encoding"]}
+    # Encodings that give the same text are one reading.
+    readings: dict[str, tuple[str, float]] = {}
+    for codec in sorted(confidences, key=lambda one: one != _WESTERN):
+        text = sample[:_SAMPLE_BYTES].decode(codec, "replace")
+        first, confidence = readings.get(text, (codec, 0.0))
+        readings[text] = first, max(confidence, confidences[codec])
+    if not readings:
+        raise FileError(f"{source.name} is not text in a known encoding; use --encoding to name one")
+    (codec, confidence), *others = ranked = sorted(readings.values(), key=lambda one: -one[1])
+    words = [word for word in dict.fromkeys(sample.split()) if not word.isascii()]
+    if others and not _is_clear(codec, confidence, others[0][1]):
+        telling = [word for word in words if _decoded([word], codec) != _decoded([word], others[0][0])]
+        choices = [Choice(f"{_name(one)}: {', '.join(_decoded(telling, one))}", "encoding", one) for one, _ in ranked]
+        question = f"{source.name} is not UTF-8, and its encoding is ambiguous. Which of these is right?"
+        return _validate_encoding(source, resolve(AmbiguousInputError(Ambiguity(question, choices))).value)
+    name = _name(codec := "utf-8" if codec == "ascii" else codec)
+    if sample and (at := _first_invalid_byte(source, codec)) is not None:
+        raise FileError(f"{source.name} looks like {name}, but byte {at:,} is invalid; use --encoding to override")
+    return Encoding(codec, name, () if name.startswith("UTF") else _decoded(words, codec))
 
 
 def read_lines(source: InputFile, encoding: Encoding) -> Iterator[str]:
@@ -141,51 +120,38 @@ def _first_invalid_byte(source: InputFile, codec: str) -> int | None:
             before += len(chunk)
 
 
-def _detect_legacy_encoding(source: InputFile, at: int, resolve: AmbiguityResolver) -> Encoding:
-    found: dict[bytes, None] = {}
+def _sample(source: InputFile) -> bytes:
+    """Return the phrases that are not ASCII, wherever they are: chardet judges a beginning, and numbers dilute it."""
+    sample, rest = bytearray(), b""
     with source.open() as stream:
-        for line in stream:
-            found.update(dict.fromkeys(_FOREIGN_WORD.findall(line)))
-    words = list(found)
-    odd = next((word for word in words if not _is_western(word)), None)
-    if odd is None:
-        return Encoding(_WINDOWS, "Windows-1252", tuple(word.decode(_WINDOWS) for word in words[:_WORDS_SHOWN]))
-    choices = [
-        Choice(f"{about}: {text}", "encoding", codec)
-        for codec, about in _CANDIDATES
-        if (text := _decode_word(odd, codec))
-    ]
-    message = f"{source.name} is not UTF-8 (byte {at:,}) and its encoding is ambiguous. Which of these is a word?"
-    return _validate_encoding(source, resolve(AmbiguousInputError(Ambiguity(message, choices))).value)
+        chunk = stream.read(_CHUNK_BYTES)
+        if b"\0" in chunk[:_SAMPLE_BYTES]:  # the words of UTF-16 cannot be cut out
+            return chunk[: _SAMPLE_BYTES + 4]
+        while chunk:
+            following = stream.read(_CHUNK_BYTES)
+            text, rest = rest + chunk, b""
+            for found in () if text.isascii() else _FROM_NON_ASCII.finditer(text):
+                before = text[max(found.start() - _CONTEXT_BYTES, 0) : found.start()]
+                phrase = before[len(before.rstrip(_LETTERS)) :] + found[0]
+                if following and found.end() == len(text) and len(phrase) < _SAMPLE_BYTES:
+                    rest = phrase
+                    break
+                sample += phrase if not sample and phrase.startswith(codecs.BOM_UTF8) else b" " + phrase
+                if len(sample) > _SAMPLE_BYTES:
+                    return bytes(sample)
+            chunk = following
+    return bytes(sample + b" ") if sample else b""
 
 
-def _decode_word(data: bytes, codec: str) -> str:
-    """Decode bytes as a word; empty unless they all decode to letters."""
-    try:
-        text = data.decode(codec)
-    except UnicodeDecodeError:
-        return ""
-    return text if text.isalpha() else ""
+def _is_clear(codec: str, confidence: float, runner_up: float) -> bool:
+    if codec == _WESTERN:
+        return confidence >= runner_up * _WESTERN_LEAD
+    return confidence >= max(runner_up * _LEAD, _CONFIDENCE_MIN)
 
 
-def _is_western(data: bytes) -> bool:
-    """Whether the bytes decode in Windows-1252 to a plausible Western European word or adjacent symbols."""
-    try:
-        text = data.decode(_WINDOWS)
-    except UnicodeDecodeError:
-        return False
-    return all(_is_word(part) for part in _APOSTROPHE.split(text))
+def _name(codec: str) -> str:
+    return re.sub("^CP(?=125)", "Windows-", codec.upper()).removesuffix("-SIG").removesuffix("-LE").removesuffix("-BE")
 
 
-def _is_word(text: str) -> bool:
-    if _GERMAN.fullmatch(text):
-        return True
-    beside = _SIGNS_BY_WORDS.fullmatch(text)
-    if beside is None or _IMPLAUSIBLE.search(beside[1]):
-        return False
-    accented: Iterable[str] = (letter for letter in beside[1].lower() if not letter.isascii() and letter not in "°²³µ")
-    return _fits_one_alphabet(frozenset(accented))
-
-
-def _fits_one_alphabet(letters: frozenset[str]) -> bool:
-    return any(letters <= alphabet for alphabet in _ALPHABETS)
+def _decoded(words: list[bytes], codec: str) -> tuple[str, ...]:
+    return tuple(word.decode(codec, "replace")[:_CONTEXT_BYTES] for word in words[:_WORDS_SHOWN])
