@@ -7,7 +7,7 @@ import gzip
 import os
 import sys
 from collections.abc import Generator, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from itertools import chain, islice
 from pathlib import Path
 from typing import Any, BinaryIO, Final, cast
@@ -19,10 +19,10 @@ from themis_cli import exact_json
 from themis_cli.files.collection_rows import read_collection_rows
 from themis_cli.files.definition import SAMPLE_ROWS, Sidecar, sidecar_path
 from themis_cli.files.errors import FileError, import_optional
-from themis_cli.files.report import Progress
 from themis_cli.files.writers import WRITERS, WriteOptions
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.terminal.errors import format_error
+from themis_cli.terminal.progress import Progress
 from themis_cli.terminal.text import escape_controls
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
@@ -97,10 +97,11 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
     )
     collection = None if options.collection is None else os.fsencode(options.collection).decode()
     definition = None if collection is None else Sidecar.fetch(client, collection)
-    rows = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
+    source = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
+    rows: Iterator[Any] = source
     if definition is not None and definition.schema is not None and options.file != "-":
         rows = _find_null_columns(rows, null_columns)
-    with _open_output(options) as out:
+    with closing(source), _open_output(options) as out:
         first = list(islice(rows, SAMPLE_ROWS))
         losses += WRITERS[file_format](chain(first, rows), out, write_options)
     non_inferable = "" if definition is None else definition.describe_non_inferable(first)
@@ -131,22 +132,21 @@ def _find_null_columns(rows: Iterator[dict[str, Any]], found: list[str]) -> Iter
     found += sorted(with_nulls.intersection(common or ()))
 
 
-def _query_rows(client: ThemisClient, query: str) -> Iterator[Any]:
+def _query_rows(client: ThemisClient, query: str) -> Generator[Any]:
     with exact_json.exact_client(client).stream(os.fsencode(query).decode()) as stream:
         yield from stream
 
 
-def _collection_rows(client: ThemisClient, collection: str, losses: list[str]) -> Iterator[Any]:
+def _collection_rows(client: ThemisClient, collection: str, losses: list[str]) -> Generator[Any]:
     """Yield the rows and report progress. The total is unknown for time series."""
     has_points = client.get_collection(collection).model == "timeseries"
     total = 0 if has_points else client.count_collection(collection).count
     done = 0
-    progress = Progress(collection, (lambda: done / total) if total else None)
-    for done, row in enumerate(read_collection_rows(client, collection, losses), start=1):
-        yield row
-        if not done % _PAGE:
-            progress(done)
-    progress.end()
+    with Progress(collection, (lambda: done / total) if total else None) as progress:
+        for done, row in enumerate(read_collection_rows(client, collection, losses), start=1):
+            yield row
+            if not done % _PAGE:
+                progress(done)
 
 
 @contextmanager

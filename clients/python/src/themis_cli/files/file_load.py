@@ -22,9 +22,9 @@ from themis_cli.files.errors import FileError
 from themis_cli.files.loading import ImportCounts, load
 from themis_cli.files.pieces import PieceLoader, announcing, encode_batch, load_entities
 from themis_cli.files.reader import RejectedRow, RowReader
-from themis_cli.files.report import Progress
 from themis_cli.files.source import InputFile
 from themis_cli.files.staged_import import StagedImport
+from themis_cli.terminal.progress import Progress
 from themis_cli.terminal.text import escape_controls
 
 __all__ = ["FileJob", "FileLoad"]
@@ -96,16 +96,15 @@ class FileLoad:
             )
         if done:
             print(f"{source.name}: resuming an interrupted import after row {done:,}", file=sys.stderr)
-        progress = Progress(source.name, source.fraction_read)
         with ExitStack() as scope:
             if staged.is_active:
                 scope.enter_context(staged.publishing())
             reject = scope.enter_context(self.reject_sink(is_resumed=done > 0))
-            scope.enter_context(_resume_hint(progress))
+            scope.enter_context(_resume_hint())
             if options.defer_foreign_keys:
                 scope.enter_context(without_foreign_keys(self.client, collection))
-            counts = self._load(destination, checkpoint, reject, progress, as_runs=staged.is_active)
-            progress.end()
+            with Progress(source.name, source.fraction_read) as progress:
+                counts = self._load(destination, checkpoint, reject, progress, as_runs=staged.is_active)
         if has_created and destination.definition is not None:
             destination.definition.apply_schema_and_indexes(self.client, job.collection)
         checkpoint.delete()
@@ -170,11 +169,10 @@ class FileLoad:
 
 
 @contextmanager
-def _resume_hint(progress: Progress) -> Generator[None]:
+def _resume_hint() -> Generator[None]:
     """Print how to resume if the import is interrupted."""
     try:
         yield
     except BaseException:
-        progress.end()
         print("Import interrupted. Run the same command again to resume.", file=sys.stderr)
         raise

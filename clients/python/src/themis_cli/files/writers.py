@@ -14,11 +14,12 @@ from unicodedata import is_normalized
 
 import msgspec
 
+from themis.arrow_fields import JSON, NULLS, flags_of
 from themis.exact_float import ExactFloat, parse_float
 from themis_cli import exact_json
 from themis_cli.files import dates, extended_json
 from themis_cli.files.cells import classify_cell
-from themis_cli.files.column_types import JSON, NULLS, ColumnType, flags_of
+from themis_cli.files.column_types import ColumnType
 from themis_cli.files.delimited import parse_separator
 from themis_cli.files.errors import FileError, import_optional
 from themis_cli.files.reader import KEY, batched, is_object

@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis_cli.shell import manual
 from themis_cli.shell.cursor import WAIT_S, interruptible
-from themis_cli.shell.layout import format_table
 from themis_cli.shell.session import Session, parse_parameter
 from themis_cli.terminal.errors import UsageError
+from themis_cli.terminal.table import format_table
 
 __all__ = ["COMMANDS", "CommandOutput", "Quit", "execute_command"]
 

@@ -10,13 +10,11 @@ from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis_cli.shell.documents import format_document
 from themis_cli.shell.writers import as_json
-from themis_cli.terminal.text import escape_controls, pad, truncate, width
+from themis_cli.terminal.table import COLUMN_MIN, GAP, Column, draw
+from themis_cli.terminal.text import escape_controls, truncate
 
-__all__ = ["UNLIMITED_LINES", "Layout", "Screen", "as_documents", "as_table", "format_table"]
+__all__ = ["UNLIMITED_LINES", "Layout", "Screen", "as_documents", "as_table"]
 
-_GAP: Final = "  "
-_COLUMN_MIN: Final = 12
-"""Columns are never truncated below this width."""
 _TRANSPOSED_COLUMN_MAX: Final = 40
 """Maximum width of a transposed row next to others; a single row uses the full width."""
 _CELL_CHARS_MAX: Final = 2000
@@ -45,16 +43,6 @@ Layout: TypeAlias = Callable[[Sequence[Any], Screen, int], Page]
 """Maps rows, a screen size and the number of the first row to a page."""
 
 
-class _Column(NamedTuple):
-    head: str
-    cells: list[str]
-    right: bool = False
-
-    @property
-    def width(self) -> int:
-        return max(map(width, [self.head, *self.cells]))
-
-
 def as_documents(rows: Sequence[Any], screen: Screen, first: int) -> Page:
     """Each row as JSON."""
     lines: list[str] = []
@@ -81,15 +69,7 @@ def as_table(rows: Sequence[Any], screen: Screen, first: int) -> Page:
     widths = _fit_widths([column.width for column in columns], screen.columns)
     if widths is None:
         return _transposed(names, rows, screen, first)
-    return Page(_render(columns, widths), len(rows))
-
-
-def format_table(heads: Sequence[str], rows: Sequence[Sequence[Any]], columns: int) -> list[str]:
-    """A table of a few columns, of which the last is cut first."""
-    found = [_column(head, [row[at] for row in rows]) for at, head in enumerate(heads)]
-    widths = [column.width for column in found]
-    widths[-1] = max(columns - sum(widths[:-1]) - len(_GAP) * (len(widths) - 1), _COLUMN_MIN)
-    return _render(found, widths)
+    return Page(draw(columns, widths), len(rows))
 
 
 def _values(rows: Sequence[Any], screen: Screen) -> Page:
@@ -103,23 +83,23 @@ def _values(rows: Sequence[Any], screen: Screen) -> Page:
 
 def _transposed(names: list[str], rows: Sequence[Any], screen: Screen, first: int) -> Page:
     """Transpose: attributes run down and rows across, in as many blocks as fit on the screen."""
-    head = _Column("", [escape_controls(name) for name in names])
+    head = Column("", [escape_controls(name) for name in names])
     lines: list[str] = []
     done = 0
     while done < len(rows):
         block, widths = [head], [min(head.width, screen.columns // 2)]
         available = screen.columns - widths[0]
         for row in rows[done:]:
-            column = _Column(f"row {first + done + len(block) - 1}", [_cell(row.get(name, _MISSING)) for name in names])
+            column = Column(f"row {first + done + len(block) - 1}", [_cell(row.get(name, _MISSING)) for name in names])
             wanted = min(column.width, _TRANSPOSED_COLUMN_MAX)
-            if len(block) > 1 and wanted + len(_GAP) > available:
+            if len(block) > 1 and wanted + GAP > available:
                 break
             block.append(column)
             widths.append(wanted)
-            available -= wanted + len(_GAP)
+            available -= wanted + GAP
         if len(block) == 2:
-            widths[1] = max(screen.columns - widths[0] - len(_GAP), _COLUMN_MIN)
-        rendered = _render(block, widths)
+            widths[1] = max(screen.columns - widths[0] - GAP, COLUMN_MIN)
+        rendered = draw(block, widths)
         if lines and len(lines) + 1 + len(rendered) > screen.lines:
             break
         lines += [*([""] if lines else []), *rendered]
@@ -130,10 +110,10 @@ def _transposed(names: list[str], rows: Sequence[Any], screen: Screen, first: in
 _MISSING: Final = object()
 
 
-def _column(name: str, values: list[Any]) -> _Column:
+def _column(name: str, values: list[Any]) -> Column:
     present = [value for value in values if value is not None and value is not _MISSING]
     numbers = bool(present) and all(isinstance(value, int | float) and not isinstance(value, bool) for value in present)
-    return _Column(escape_controls(name), [_cell(value) for value in values], right=numbers)
+    return Column(escape_controls(name), [_cell(value) for value in values], right=numbers)
 
 
 def _cell(value: Any) -> str:
@@ -147,27 +127,13 @@ def _cell(value: Any) -> str:
 
 def _fit_widths(widths: list[int], columns: int) -> list[int] | None:
     """Shrink the widest columns until the table fits. Returns None if they would become too narrow."""
-    available = columns - len(_GAP) * (len(widths) - 1)
+    available = columns - GAP * (len(widths) - 1)
     if sum(widths) <= available:
         return widths
     # Columns narrower than an equal share leave the remainder to the others.
     for index, natural in enumerate(sorted(widths)):
         share = available // (len(widths) - index)
         if natural > share:
-            return [min(width, share) for width in widths] if share >= _COLUMN_MIN else None
+            return [min(width, share) for width in widths] if share >= COLUMN_MIN else None
         available -= natural
     return widths
-
-
-def _render(columns: Sequence[_Column], widths: Sequence[int]) -> list[str]:
-    heads = [
-        pad(truncate(column.head, size), size, right=column.right) for column, size in zip(columns, widths, strict=True)
-    ]
-    lines = [
-        _GAP.join(heads),
-        _GAP.join("-" * min(size, column.width) for column, size in zip(columns, widths, strict=True)),
-    ]
-    for cells in zip(*[column.cells for column in columns], strict=True):
-        placed = zip(cells, columns, widths, strict=True)
-        lines.append(_GAP.join(pad(truncate(cell, size), size, right=column.right) for cell, column, size in placed))
-    return [line.rstrip() for line in lines]

@@ -1,4 +1,4 @@
-"""What the commands show: `text` escapes and measures it, and `errors` formats the errors of the SDK.
+"""The commands' output: `text` escapes and measures, `errors` formats errors, `table` and `progress` use rich.
 
-Invariant: stored data and the names of files reach a terminal only through `text.escape_controls`.
+Invariant: stored data and the names of files reach a terminal only through `text.escape_controls`, and never as markup.
 """
