@@ -14,17 +14,15 @@ from typing import Any
 
 import pytest
 
-from clients.python.tests.schema.project import Project
 from robustness import network
 from robustness.undo import Undo
 from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
 from server.tests.cluster.harness import Cluster, until
 from server.tests.schema_changes import change, checked_state, commit, ended, fill, load, rows_of, start, table
-from themis import ApiError, ForeignKeyViolation, NotFound, RetryPolicy, ThemisClient, UniqueViolation
+from themis import ForeignKeyViolation, RetryPolicy, ThemisClient, UniqueViolation
 from themis_cli.databases import transfer
 from themis_cli.files import pieces
 from themis_cli.main import main
-from tools import previous
 from tools.cluster import forming
 from tools.cluster.state import NodeState
 
@@ -251,56 +249,3 @@ def test_a_copy_goes_on_when_its_node_is_cut_off(wired, source: Source) -> None:
     with connect(cluster.nodes[0]) as db:
         assert_copied(db, source.generation)
     assert_equal_replicas(cluster)
-
-
-# Two releases
-
-
-@pytest.mark.full
-@pytest.mark.usefixtures("plaintext_nodes")
-def test_files_and_copies_go_step_by_step_until_an_upgrade_is_finalized(tmp_path: Path, source: Source, capsys) -> None:
-    def upgrade(node: NodeState) -> None:
-        cluster.stop(node)
-        cluster.install(node)
-        cluster.start(node)
-        cluster.whole()
-
-    def migrate(node: NodeState) -> tuple[bool, bool]:
-        """Add a table; return whether that was one staged change, and whether its key has an index."""
-        number = len(list(files.iterdir())) + 1
-        definition = "{model: relational, primary_key: [id], indexes: {a: {fields: [a], unique: true}}}"
-        with connect(node) as db:
-            project = Project(db, node.endpoint, files, capsys)
-            project.write(f"{number}.yaml", f"collections: {{t{number}: {definition}}}")
-            is_staged = "not atomic" not in project.migrate()
-            assert [(one.name, one.state) for one in db.list_indexes(f"t{number}")] == [("a", "ready")]
-            try:
-                return is_staged, db.get_index(f"t{number}", "_primary_key").state == "ready"
-            except NotFound:
-                return is_staged, False
-
-    def copy(*nodes: NodeState) -> bool:
-        """Return whether it was one staged change."""
-        assert source.copy(*nodes) == 0
-        with connect(*cluster.nodes) as db:
-            assert_copied(db, source.generation)
-        return "one by one" not in "".join(capsys.readouterr())
-
-    (files := tmp_path / "migrations").mkdir()
-    program = str(previous.prepare().program)
-    with Cluster.formed(tmp_path / "cluster", shards=2, program=program) as cluster:
-        new, *old = cluster.nodes
-        upgrade(new)
-        for node in (new, old[0]):
-            assert (migrate(node), copy(node)) == ((False, False), False)
-        refused = pytest.raises(ApiError, match="all nodes have release")
-        with ThemisClient([new.endpoint], "shop", discover=False) as db, refused:
-            db.set_schema("t1", {}, primary_key=["id"], primary_key_index=True)
-
-        for node in old:
-            upgrade(node)
-        assert migrate(new) == (False, False)
-
-        until(lambda: cluster.admin("upgrade", "finalize", node=new).returncode == 0, "the finalization", 120)
-        assert (migrate(new), copy(*cluster.nodes)) == ((True, True), True)
-        assert_equal_replicas(cluster)

@@ -72,14 +72,16 @@ def copy(
 
 
 @pytest.fixture
-def stepwise(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The server answers like release 0.6, which has no schema changes."""
+def split(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A schema change holds one collection or graph."""
+    start = ThemisClient.start_schema_change
 
-    def refuse(*_: object, **__: object) -> None:
-        raise api_error(404, {"code": "route_not_found"}, attempts=1, request_id="-")
+    def start_small(client: ThemisClient, **body: Any) -> Any:
+        if len(body["collections"]) + len(body["graphs"]) > 1:
+            raise api_error(413, {"code": "transaction_too_large"}, attempts=1, request_id="-")
+        return start(client, **body)
 
-    for method in ("list_schema_changes", "start_schema_change"):
-        monkeypatch.setattr(ThemisClient, method, refuse)
+    monkeypatch.setattr(ThemisClient, "start_schema_change", start_small)
 
 
 def requests_of(db: ThemisClient, operation: str) -> int:

@@ -19,7 +19,10 @@ def dump(name: str, rows: list[Any], *indexes: Any, **parameters: Any) -> None:
     Path(f"dump/{name}.data.json").write_text("".join(json.dumps(row) + "\n" for row in rows))
 
 
-def test_a_dump_resumes_adds_and_replaces(copy: Copy, db: ThemisClient) -> None:
+@pytest.mark.parametrize("is_split", [False, True])
+def test_a_dump_resumes_adds_and_replaces(is_split: bool, copy: Copy, db: ThemisClient, request) -> None:
+    if is_split:
+        request.getfixturevalue("split")
     people = [{"_key": "ann", "_id": "people/ann", "_rev": "_a", "mail": "a"}, {"_key": "bob", "mail": "b"}]
     unique = {"type": "persistent", "name": "mails", "fields": ["mail"], "unique": True}
     geo = {"type": "geo", "name": "places", "fields": ["place"], "geoJson": False}

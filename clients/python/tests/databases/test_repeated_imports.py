@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import base64
-import re
 import sqlite3
 from contextlib import closing
 from decimal import Decimal
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -198,16 +198,16 @@ def test_replacing_rows_corrects_their_type(copy: Copy, db: ThemisClient) -> Non
     assert stored(db, "t") == {"1": {"id": 1, "n": 5}}
 
 
-@pytest.mark.usefixtures("stepwise")
+@pytest.mark.usefixtures("split")
 def test_an_interrupted_replacement_keeps_every_table(
     copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    rename = ThemisClient.rename_collection
+    commit = ThemisClient.commit_schema_change
 
-    def interrupt_at_b(client: ThemisClient, old: str, new: str) -> None:
-        if new == "b":
+    def interrupt_at_b(client: ThemisClient, change_id: str, **body: Any) -> Any:
+        if body["collections"][0].name == "b":
             raise KeyboardInterrupt
-        rename(client, old, new)
+        return commit(client, change_id, **body)
 
     def ages(*collections: str) -> list[str]:
         return [row["age"] for name in collections for row in stored(db, name).values()]
@@ -217,12 +217,11 @@ def test_an_interrupted_replacement_keeps_every_table(
             source.executescript(f"CREATE TABLE {name} (age TEXT); INSERT INTO {name} VALUES ('new')")
             db.put("document", name, "1", {"age": "old"})
     with monkeypatch.context() as patch:
-        patch.setattr(ThemisClient, "rename_collection", interrupt_at_b)
+        patch.setattr(ThemisClient, "commit_schema_change", interrupt_at_b)
         said = copy("new.sqlite", "--replace", status=130)
 
-    assert "one by one: a, b, c" in said
-    [staged] = re.findall(r"If b is missing, its new rows are in (\S+),", said)
-    assert ages("a", staged, "c") == ["new", "new", "old"]
+    assert "some collections may have the new rows" in said
+    assert ages("a", "b", "c") == ["new", "old", "old"]
     copy("new.sqlite", "--replace")
     assert ages("a", "b", "c") == ["new"] * 3
 

@@ -80,18 +80,20 @@ def test_values_and_constraints(copy: Copy, db: ThemisClient) -> None:
         members.delete("1")
 
 
-@pytest.mark.parametrize("is_stepwise", [False, True])
+@pytest.mark.parametrize("is_split", [False, True])
 def test_only_the_constraints_that_rows_violate_are_left_out(
-    is_stepwise: bool, copy: Copy, db: ThemisClient, request: pytest.FixtureRequest
+    is_split: bool, copy: Copy, db: ThemisClient, request: pytest.FixtureRequest
 ) -> None:
-    if is_stepwise:
-        request.getfixturevalue("stepwise")
+    if is_split:
+        request.getfixturevalue("split")
     file = save("""PRAGMA ignore_check_constraints = 1;
+        CREATE TABLE other (n);
         CREATE TABLE t (id INT PRIMARY KEY, up INT REFERENCES t, s TEXT, CONSTRAINT low CHECK (id < 9),
             CONSTRAINT high CHECK (id > 5));
         INSERT INTO t VALUES (1, NULL, CAST(x'ff' AS TEXT)), (2, 1, '')""")
     said = copy(file, "--rejects", "bad.jsonl", status=1)
     assert omitted(said) == {"1 rejected rows of t", "check high of t", "foreign key fk_up of t"}
+    assert (said.count("check high"), "not atomic" in said) == (1, is_split)
     schema = db.get_schema("t")
     assert (schema.state, list(schema.checks), schema.schema["required"]) == ("valid", ["low"], ["id"])
 
@@ -114,17 +116,19 @@ def test_the_comparison_finds_a_fault(
     assert "t" not in names(db)
 
 
-@pytest.mark.usefixtures("stepwise")
-def test_interruption_and_replacement(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
-    def interrupt(*_: object) -> None:
+@pytest.mark.usefixtures("split")
+def test_a_split_copy_is_interrupted_and_replaced(
+    copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def interrupt(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
     file = save(CYCLE)
     with monkeypatch.context() as patch:
-        patch.setattr(ThemisClient, "rename_collection", interrupt)
+        patch.setattr(ThemisClient, "commit_schema_change", interrupt)
         assert "The copy is incomplete" in copy(file, status=130)
     assert names(db).isdisjoint("ab")
-    copy(file)
+    assert "Copied 2 rows in 2 collections" in copy(file)
     assert names(db) == {"a", "b", "_sequences"}
 
     db.collection("a").insert({"id": db.next_value("a")})
@@ -140,23 +144,6 @@ def test_interruption_and_replacement(copy: Copy, db: ThemisClient, monkeypatch:
     assert (names(db), list(stored(db, "a")), db.next_value("a")) == ({"a", "b", "_sequences"}, ["1"], 3)
     assert [(key.references, key.validated) for key in db.get_schema("a").foreign_keys or ()] == [("b", True)]
     assert not db.get_collection("a").options.description
-
-
-@pytest.mark.usefixtures("stepwise")
-def test_an_interruption_between_two_renames(copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch) -> None:
-    file, rename = save(CYCLE), ThemisClient.rename_collection
-
-    def rename_then_interrupt(client: ThemisClient, old: str, new: str) -> None:
-        rename(client, old, new)
-        raise KeyboardInterrupt
-
-    with monkeypatch.context() as patch:
-        patch.setattr(ThemisClient, "rename_collection", rename_then_interrupt)
-        copy(file, status=130)
-    assert db.get_collection("a").options.description.startswith("INCOMPLETE")
-    assert "from a copy that was interrupted" in copy(file, status=1)
-    copy(file, "--replace")
-    assert names(db) == {"a", "b", "_sequences"}
 
 
 def test_the_comparison_keeps_no_pages(db: ThemisClient) -> None:
@@ -192,16 +179,25 @@ def test_conditions_treat_null_as_sqlite_does(db: ThemisClient) -> None:
         for shape, at in product(shapes, range(len(atoms))):
             sql = shape.format(atoms[at], atoms[at - 1])
             truths = [oracle.execute(f"SELECT {sql} FROM (SELECT :a a, :b b, :s s)", row).fetchone()[0] for row in rows]
-            both = f"[{Translator(sql, COLUMNS).check()}, {Translator(sql, COLUMNS).predicate()}]"
+            translator = Translator(sql, "sqlite", COLUMNS)
+            both = f"[{translator.check()}, {translator.predicate()}]"
             assert db.query(f"FOR r IN @rows RETURN {both}", {"rows": rows}) == [[one != 0, one == 1] for one in truths]
 
 
 @pytest.mark.parametrize(
-    "sql", ["s < 'b'", "a + 1 > b", "a = '1'", "a IN (1, NULL)", "a::integer = 1", "lower(s) IS NULL"]
+    "sql",
+    ["s < 'b'", "a + 1 > b", "a = '1'", "a IN (1, NULL)", "a::integer = 1", "lower(s) IS NULL", "s::varchar(1) = 'a'"],
 )
-def test_what_would_differ_is_not_translated(sql: str) -> None:
+@pytest.mark.parametrize("dialect", ["sqlite", "postgres"])
+def test_what_would_differ_is_not_translated(sql: str, dialect) -> None:
     with pytest.raises(UntranslatableError):
-        Translator(sql, COLUMNS).check()
+        Translator(sql, dialect, COLUMNS).check()
+
+
+@pytest.mark.parametrize("dialect", ["sqlite", "postgres"])
+@pytest.mark.parametrize("name", ["release", "lock", "show", "text"])
+def test_a_column_may_be_named_like_a_keyword(name: str, dialect) -> None:
+    assert Translator(f"{name} > 0", dialect, {name: Operand(name, "number")}).predicate() == f"{name} > 0"
 
 
 def test_a_primary_key_serves_ranges_order_and_prefixes(copy: Copy, db: ThemisClient) -> None:
@@ -240,13 +236,6 @@ def test_a_schema_file_keeps_generators(copy: Copy, db: ThemisClient, capfd: pyt
     assert db.get_schema("t", namespace=other).generated == db.get_schema("t").generated
     with ThemisClient(db.endpoints, namespace=other) as new:
         assert new.collection("t").insert({}) == "1"
-
-
-@pytest.mark.usefixtures("stepwise")
-def test_an_older_server_gets_the_generators_that_it_has(copy: Copy, db: ThemisClient) -> None:
-    left_out = {f"default of {column}" for column in ("t.id", "t.at", "t.text", "t.day", "t.here", "u.id")}
-    assert omitted(copy(save(DEFAULTS))) == left_out | {"type of t.at", "type of t.day"}
-    assert (db.get_schema("t").generated, db.next_value("t")) == ({"iso": "now"}, 10)
 
 
 @pytest.mark.medium

@@ -12,7 +12,6 @@ import pytest
 
 from clients.python.tests.databases.conftest import Copy, names, omitted, requests_of, stored
 from themis import ForeignKeyViolation, ThemisClient, UniqueViolation
-from themis.errors import api_error
 from themis_cli.databases import target
 from themis_cli.databases.target import Target
 from themis_cli.databases.transfer import Transfer
@@ -107,24 +106,6 @@ def test_a_copy_whose_job_is_canceled_leaves_nothing(
     monkeypatch.setattr(BatchWriter, "put", cancel_then_put)
     assert "no collection was changed" in copy(cycle("new"), status=1)
     assert not names(db)
-
-
-@pytest.mark.parametrize(
-    ("status", "problem", "why"),
-    [
-        (503, {"code": "not_ready", "detail": "it can be used when all nodes have release 0.7"}, "release before 0.7"),
-        (413, {"code": "transaction_too_large"}, "too many for one schema change"),
-    ],
-)
-def test_without_a_schema_change_it_goes_step_by_step(
-    status: int, problem: dict[str, str], why: str, copy: Copy, db: ThemisClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def refuse(*_: object, **__: object) -> None:
-        raise api_error(status, problem, attempts=1, request_id="-")
-
-    monkeypatch.setattr(ThemisClient, "start_schema_change", refuse)
-    assert why in copy(save("CREATE TABLE t (n); INSERT INTO t VALUES (1)"))
-    assert list(stored(db, "t").values()) == [{"n": 1}]
 
 
 def test_a_table_takes_at_most_two_catalog_changes(copy: Copy, db: ThemisClient) -> None:

@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from themis import NotFound, ThemisClient
+from themis import ThemisClient
 from themis_cli.main import main
+from themis_cli.schema import staged_change
 
 
 class Project:
@@ -81,16 +82,9 @@ def project(endpoint: str, namespace: str, tmp_path: Path, capsys: pytest.Captur
         yield Project(db, endpoint, tmp_path, capsys)
 
 
-@pytest.fixture(params=["staging", "old"])
+@pytest.fixture(params=["whole", "split"])
 def server(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
-    """An old one does not know staged changes."""
-
-    def refuse(*_: object, **__: object) -> None:
-        raise NotFound(
-            code="route_not_found", status=404, title="", detail="", retryable=False, attempts=1, request_id=""
-        )
-
-    if request.param == "old":
-        monkeypatch.setattr(ThemisClient, "start_schema_change", refuse)
-        monkeypatch.setattr(ThemisClient, "list_schema_changes", refuse)
+    """With `split`, a plan takes as many schema changes as it can."""
+    if request.param == "split":
+        monkeypatch.setattr(staged_change, "in_parts", lambda groups, change: [change([one]) for one in groups])
     return str(request.param)

@@ -7,12 +7,13 @@ import signal
 
 import pytest
 
-from clients.python.tests.schema.project import Project, project, server
+from clients.python.tests.schema.project import Project, project
 from themis import ThemisError
 from themis._generated.models import CollectionChange, SchemaChange
+from themis.errors import api_error
 from themis_cli.schema.atomic import label_of
 
-__all__ = ["project", "server"]
+__all__ = ["project"]
 
 USERS = """\
 collections:
@@ -35,11 +36,9 @@ LOADED_LOG = [CollectionChange(name="log", model="document", load=True)]
         ("    indexes:", "    foreign_keys: {team: {fields: [team], references: teams}}\n    indexes:", ""),
     ],
 )
-def test_a_violation_leaves_the_old_definitions_in_force(
-    project: Project, server: str, old: str, new: str, place: str
-) -> None:
+def test_a_violation_leaves_the_old_definitions_in_force(project: Project, old: str, new: str, place: str) -> None:
     project.write("1.yaml", USERS)
-    assert ("not atomic" in project.migrate()) == (server == "old")
+    assert "not atomic" not in project.migrate()
     users = project.db.collection("users")
     users.put_many({"ann": {"email": "a@example.org", "age": 1}, "bob": {"email": "A@example.org", "team": "absent"}})
     before = project.run("schema", "dump")
@@ -48,7 +47,7 @@ def test_a_violation_leaves_the_old_definitions_in_force(
     error = project.migrate("--allow-drop", status=1).partition("\n2.yaml:")[2]
 
     assert error.startswith(place)
-    assert "bob" in error or "for 1 of the existing" in error
+    assert "bob" in error
     assert project.run("schema", "dump") == before
     project.schema("diff", USERS, "--check")
     (project.root / "s.yaml").unlink()
@@ -58,7 +57,29 @@ def test_a_violation_leaves_the_old_definitions_in_force(
     users.patch("bob", {"name": "Bob"})
     users.delete("bob")
     project.migrate("--allow-drop")
-    assert "by_email.next" not in [one.name for one in project.db.list_indexes("users")]
+
+
+def test_a_plan_beyond_one_change_takes_several(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
+    start = type(project.db).start_schema_change
+
+    def start_small(db, **body):
+        if len(body["collections"]) > 1:
+            raise api_error(413, {"code": "transaction_too_large", "detail": "split it"}, attempts=1, request_id="-")
+        return start(db, **body)
+
+    monkeypatch.setattr(type(project.db), "start_schema_change", start_small)
+    child = "{{model: document, foreign_keys: {{up: {{fields: [up], references: {}}}}}}}"
+    file = f"collections: {{a: {child.format('b')}, b: {{model: document}}}}"
+    project.db.collection("a").put("orphan", {"up": "absent"})
+
+    assert "earlier schema changes of this run are in force" in project.schema("apply", file, status=1)
+    assert [one.name for one in project.db.list_collections()] == ["a", "b"]
+    project.db.collection("b").put("absent", {})
+    assert "not atomic" not in project.schema("apply", file)
+    cycle = f"collections: {{c: {child.format('d')}, d: {child.format('c')}}}"
+    assert "split it\nNothing was changed" in project.schema("apply", cycle, "--partial", status=1)
+    assert "not atomic" in project.schema("apply", "collections: {}", "--allow-drop")
+    assert not project.db.list_collections()
 
 
 def test_only_what_differs_is_sent_in_one_change(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -159,7 +159,7 @@ def test_a_definition_that_does_not_hold_is_no_match(project: Project) -> None:
 
 
 @pytest.mark.parametrize("seed", seeds(1 if is_sampled() else 5))
-@pytest.mark.parametrize("server", ["staging", pytest.param("old", marks=pytest.mark.full)], indirect=True)
+@pytest.mark.parametrize("server", ["whole", pytest.param("split", marks=pytest.mark.slow)], indirect=True)
 def test_any_schema_can_be_changed_into_any_other(project: Project, server: str, seed: int) -> None:
     def plan(file: dict[str, Any]) -> FilePlan:
         return FilePlan(project.db, SchemaFile("f", json.dumps(file)), is_partial=False)

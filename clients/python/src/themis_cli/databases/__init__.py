@@ -10,9 +10,9 @@ A source describes itself as a `SourceDatabase`: definitions, rows, and what it 
 - `arangodump` adds definitions and graphs to the reader in `themis_cli.files`.
 
 `command` opens the source and runs the steps: `existing` checks the namespace, `target` stages and publishes the
-collections as one schema change, and `transfer` loads and compares the rows. Where no schema change is possible,
-`stepwise` and `constraints` add the collections and definitions one by one.
+collections as a schema change, and `transfer` loads and compares the rows. `in_place` is the target of an arangodump
+that adds to a namespace. `publication` has the changes that follow a load.
 
 Invariants: nothing writes to the source or shows its password. No type is guessed from a value's appearance. Whatever
-is not copied is named. A collection has its name only when the whole copy is done, or is marked as incomplete.
+is not copied is named. A collection has its name only when it has all its rows, or is marked as incomplete.
 """

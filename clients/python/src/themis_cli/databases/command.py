@@ -14,11 +14,10 @@ from typing import Final, NoReturn
 from themis import ThemisClient
 from themis_cli.databases.arangodump import describe_arangodump
 from themis_cli.databases.earlier_copy import EarlierEncoding, find_earlier_encoding
+from themis_cli.databases.in_place import InPlaceTarget
 from themis_cli.databases.mongodb import open_mongodb
 from themis_cli.databases.mongodump import is_mongodump, open_mongodump
-from themis_cli.databases.postgres import open_postgres
 from themis_cli.databases.source import SourceDatabase, SourceOptions
-from themis_cli.databases.stepwise import StepwiseTarget
 from themis_cli.databases.target import Target
 from themis_cli.databases.transfer import Transfer
 from themis_cli.databases.urls import SourceUrl, is_url
@@ -63,9 +62,15 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
                     _print(f"It would replace {', '.join(replaced)}.")
                 return
             on_failure.callback(target.abandon)
-            target.stage()
-            transfers = _load(client, database, target, importer, may_reject=options.rejects is not None)
-        _finish(client, database, target, transfers)  # the source is closed, and has released its snapshot
+            target.prepare()
+            transfers: dict[str, Transfer] = {}
+            while target.remaining:
+                target.stage()
+                transfers |= _load(client, database, target, importer, may_reject=options.rejects is not None)
+                if target.remaining:
+                    _publish(client, target, transfers, target.keep_alive)
+        _publish(client, target, transfers, target.keep_alive)  # the source is closed, and has released its snapshot
+        _print_summary(client, database, transfers)
         on_failure.pop_all()
     importer.has_stored = True
 
@@ -78,6 +83,8 @@ def _open(source: str, options: argparse.Namespace, importer: FileImporter) -> A
     if is_url(source):
         url = SourceUrl(source)
         if url.scheme.partition("+")[0] in ("postgres", "postgresql"):  # SQLAlchemy appends the driver
+            from themis_cli.databases.postgres import open_postgres  # sqlglot is slow to import
+
             return _open_sql(partial(open_postgres, url), chosen, importer)
         if url.scheme not in ("mongodb", "mongodb+srv"):
             raise FileError(f"{url.scheme}:// is not supported: use postgresql://, mongodb:// or the path of a file")
@@ -112,11 +119,11 @@ def _load(
     client: ThemisClient, database: SourceDatabase, target: Target, importer: FileImporter, *, may_reject: bool
 ) -> dict[str, Transfer]:
     transfers: dict[str, Transfer] = {}
-    for table in database.tables:
+    for table in target.tables:
         started, transfer = time.monotonic(), Transfer(table)
         with importer.reject_sink(table.name) as sink:
             reject: Callable[[RejectedRow], None] = sink if may_reject else partial(_refuse_row, table.name)
-            counts = transfer.load(client, target.collections[table.name], reject, as_runs=target.takes_runs)
+            counts = transfer.load(client, target.collections[table.name], reject)
         _print(report.format_summary(table.name, counts, time.monotonic() - started))
         if counts.rejected:
             importer.rejected += counts.rejected
@@ -129,7 +136,7 @@ def _import_in_place(source: str, options: argparse.Namespace, importer: FileImp
     """Import an arangodump's data files like other files: they resume, and add to existing collections."""
     transfers: dict[str, Transfer] = {}
     with _open(source, options, importer) as database, create_client(options) as client:
-        target = StepwiseTarget(client, database, _say, replaces=False)
+        target = InPlaceTarget(client, database, _say)
         if options.key or options.primary_key or options.edge or options.table:
             database.omissions.append("the dump's indexes and schemas, because the options change its documents")
         elif not options.dry_run:
@@ -145,17 +152,21 @@ def _import_in_place(source: str, options: argparse.Namespace, importer: FileImp
             else:
                 database.notes.append(f"{table.name} is not compared, because it may have other rows than the dump")
         database.omissions += [f"{count:,} rejected rows of {name}" for name, count in rejected.items() if count]
-        _finish(client, database, target, transfers)
+        _publish(client, target, transfers, lambda: None)
+        _print_summary(client, database, transfers)
 
 
-def _finish(
-    client: ThemisClient, database: SourceDatabase, target: Target | StepwiseTarget, transfers: dict[str, Transfer]
+def _publish(
+    client: ThemisClient, target: Target | InPlaceTarget, transfers: dict[str, Transfer], keep_alive: Callable[[], None]
 ) -> None:
-    keep_alive = target.keep_alive if isinstance(target, Target) else lambda: None
     # The comparison comes first, since a TTL index deletes rows.
-    for name, transfer in transfers.items():
-        transfer.compare(client, target.collections[name], keep_alive)
+    for name, collection in target.collections.items():
+        if name in transfers:
+            transfers[name].compare(client, collection, keep_alive)
     target.publish()
+
+
+def _print_summary(client: ThemisClient, database: SourceDatabase, transfers: dict[str, Transfer]) -> None:
     _print_differences(database)
     if transfers:
         rows = _counted(sum(transfer.digest.count for transfer in transfers.values()), "row")

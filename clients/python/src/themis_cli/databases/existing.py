@@ -9,10 +9,8 @@ from themis._generated.models import Collection
 from themis_cli.databases.source import SEQUENCES, SourceDatabase
 from themis_cli.files.errors import FileError
 
-__all__ = ["INCOMPLETE_PREFIX", "ExistingCollections", "list_collections", "raise_sequences"]
+__all__ = ["ExistingCollections", "list_collections", "raise_sequences"]
 
-INCOMPLETE_PREFIX: Final = "_incomplete."
-"""Of the staging collections of a stepwise copy."""
 _LABEL_CHARS_MAX: Final = 900
 _RAISE_SEQUENCES: Final = f"""FOR one IN @sequences
     UPSERT {{_key: ROW_KEY(one[0])}} INSERT {{_key: ROW_KEY(one[0]), value: one[1]}}
@@ -23,14 +21,15 @@ class ExistingCollections:
     """The collections that are in the way of a copy.
 
     Attributes:
-        source: The label of the source, for the catalog.
-        marker: The description of the collections that a stepwise copy of it has not finished.
+        label: That of its schema changes, which names the source.
+        marker: The description of the collections that an import in place has not finished.
     """
 
     def __init__(self, client: ThemisClient, database: SourceDatabase, *, replaces: bool) -> None:
         self._client, self._database, self._replaces = client, database, replaces
-        self.source = ascii(database.label)[-_LABEL_CHARS_MAX:]
-        self.marker = f"INCOMPLETE: themis import has not finished copying {self.source}"
+        source = ascii(database.label)[-_LABEL_CHARS_MAX:]
+        self.label = f"themis import of {source}"
+        self.marker = f"INCOMPLETE: themis import has not finished copying {source}"
 
     def replaced(self) -> list[str]:
         """Return those that the copy would replace. Raises FileError if it may not."""
@@ -43,7 +42,7 @@ class ExistingCollections:
                 f"{', from a copy that was interrupted' if is_partial else ''}. "
                 "Use another --namespace, or pass --replace to replace those collections."
             )
-        doomed = {*names, *self.incomplete()}
+        doomed = set(names)
         for name in names:
             for referrer in self._client.get_collection(name).referenced_by or ():
                 if referrer.collection not in doomed:
@@ -56,13 +55,6 @@ class ExistingCollections:
             if graph.integrity and graph.name not in self._database.graphs and not edges.isdisjoint(names):
                 raise FileError(f"The collections of the graph {graph.name} cannot be replaced. Drop the graph first.")
         return names
-
-    def incomplete(self) -> list[str]:
-        """Return the staging collections of all stepwise copies of the source."""
-        marked = [
-            name for name, one in list_collections(self._client).items() if one.options.description == self.marker
-        ]
-        return [name for name in marked if name.startswith(INCOMPLETE_PREFIX)]
 
 
 def list_collections(client: ThemisClient) -> dict[str, Collection]:

@@ -5,15 +5,11 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from msgspec.structs import replace
-
 from themis_cli.databases.relational import Column
-from themis_cli.databases.source import SourceDatabase, SourceOptions
-from themis_cli.schema.definitions import SQL_TYPE
+from themis_cli.databases.source import SourceOptions
 
-__all__ = ["depends_on_zone", "is_next_value", "omit_newer_features", "postgres_generator", "sqlite_generator"]
+__all__ = ["depends_on_zone", "is_next_value", "postgres_generator", "sqlite_generator"]
 
-_OF_RELEASE_0_6: Final = ("now", "uuid")
 
 # PostgreSQL's expressions are as pg_get_expr prints them.
 _PRECISION: Final = r"(?:\(\d\))?"
@@ -80,23 +76,3 @@ def sqlite_generator(default: str, column: Column, options: SourceOptions) -> st
         return generator if column.kind in ("text", "") and "string" in column.schema.get("type", ["string"]) else None
     is_usable = generator not in (None, "today") and not options.has_nine_digits
     return ("now" if generator == "now" else _CONVERTED[column.kind]) if is_usable else None
-
-
-def omit_newer_features(database: SourceDatabase) -> None:
-    """Leave out the generators and SQL types that release 0.6 lacks, and name them."""
-    for table in database.tables:
-        if (schema := table.definition.schema) is None:
-            continue
-        kept = {name: kind for name, kind in schema.generated.items() if kind in _OF_RELEASE_0_6}
-        database.omissions += [
-            f"default of {table.name}.{name}: the generator {kind} needs release 0.7 on all nodes"
-            for name, kind in schema.generated.items()
-            if name not in kept
-        ]
-        for name, column in schema.schema.get("properties", {}).items():
-            if sql_type := column.pop(SQL_TYPE, None):
-                database.omissions.append(
-                    f"type of {table.name}.{name}: casts to {sql_type} need release 0.7 on all nodes, "
-                    "so write and compare values in the form in which they are stored"
-                )
-        table.definition = replace(table.definition, schema=replace(schema, generated=kept))

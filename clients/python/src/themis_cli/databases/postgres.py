@@ -112,7 +112,7 @@ class _Snapshot:
         self._main_schema = occupied.pop() if len(occupied) == 1 else "public"
         names = self._database.select([self._qualified(row) for row in tables], options.collection)
         self._relations = {
-            tables[at].oid: _Relation(Table(name, comment=tables[at].comment or ""), tables[at].sql)
+            tables[at].oid: _Relation(Table(name, "postgres", comment=tables[at].comment or ""), tables[at].sql)
             for at, name in names.items()
         }
         # The locks come before the snapshot, in which a table that is truncated or rewritten later would be empty.

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from themis._generated.models import CollectionOptionsChange, OnDelete
 from themis_cli.databases.differences import Difference, UniqueDifference, difference_notes, unique_note
 from themis_cli.databases.source import RESERVED_ATTRIBUTES, SourceDatabase, substitute_attribute, valid_names
-from themis_cli.databases.sql_expressions import Operand, Translator, UntranslatableError
+from themis_cli.databases.sql_expressions import Dialect, Operand, Translator, UntranslatableError
 from themis_cli.schema.definitions import (
     SQL_TYPE,
     CollectionDefinition,
@@ -105,6 +105,7 @@ class Table:
     """A table, under the name of its collection."""
 
     name: str
+    dialect: Dialect
     columns: dict[str, Column] = field(default_factory=dict[str, Column])
     primary_key: list[str] = field(default_factory=list[str])
     checks: list[Check] = field(default_factory=list[Check])
@@ -206,7 +207,7 @@ def _checks(table: Table, omissions: list[str]) -> dict[str, Any]:
     for name, check in zip(valid_names([check.name for check in table.checks]), table.checks, strict=True):
         value = {"VALUE": operands[check.column]} if check.column in operands else {}
         try:
-            checks[name] = Translator(check.sql, operands if check.column is None else value).check()
+            checks[name] = Translator(check.sql, table.dialect, operands if check.column is None else value).check()
         except UntranslatableError:
             omissions.append(f"check {check.name} of {table.name}: {check.sql}")
     return checks
@@ -249,7 +250,7 @@ def _primary_key_index(
 def _unique_differences(
     index: Index, definition: IndexDefinition, table: Table, operands: Mapping[str, Operand]
 ) -> list[UniqueDifference | None]:
-    keys = [Translator(key, operands).operand() for key in index.keys]
+    keys = [Translator(key, table.dialect, operands).operand() for key in index.keys]
     found = [table.columns[name].uniqueness for name, operand in operands.items() if operand in keys]
     folds_case = any(_FOLDS_CASE.search(aql) for aql in [*definition.fields, definition.where or ""])
     return [*found, UniqueDifference.CASE if folds_case else None]
@@ -257,7 +258,7 @@ def _unique_differences(
 
 def _index(name: str, index: Index, table: Table, operands: Mapping[str, Operand]) -> IndexDefinition:
     columns = {operand: table.columns[column] for column, operand in operands.items()}
-    keys = [Translator(key, operands).operand() for key in index.keys]
+    keys = [Translator(key, table.dialect, operands).operand() for key in index.keys]
     fields: list[str] = []
     for key, ignores_case in zip_longest(keys, index.ignores_case):
         column = columns.get(key)
@@ -278,7 +279,7 @@ def _index(name: str, index: Index, table: Table, operands: Mapping[str, Operand
         unique=index.is_unique,
         sparse=index.is_unique and index.are_nulls_distinct and any(key.nullable for key in keys),
         stored=[table.attribute(column) for column in index.included if _is_path(column)] or None,
-        where=None if index.where is None else Translator(index.where, operands).predicate(),
+        where=None if index.where is None else Translator(index.where, table.dialect, operands).predicate(),
         expressions=not set(fields) <= set(map(table.attribute, table.columns)),
     )
 

@@ -11,27 +11,25 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from decimal import Decimal
-from typing import Any, Final, NamedTuple
+from itertools import pairwise
+from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
-__all__ = ["Operand", "Translator", "UntranslatableError", "split_list", "tokenize"]
+import sqlglot
+from sqlglot import TokenType, exp
+from sqlglot.errors import SqlglotError
 
-_TOKEN: Final = re.compile(
-    r"""--[^\n]*|/\*.*?\*/|('(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|ARRAY\[|\[[^\]]*\]"""
-    r"""|[0-9]+(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?(?!\w)|[\w$]+|::|<>|[<>!=]=|\|\||\S)""",
-    re.DOTALL,
-)
+__all__ = ["Dialect", "Operand", "Translator", "UntranslatableError"]
+
+Dialect: TypeAlias = Literal["postgres", "sqlite"]
+
+_Type: Final = exp.DataType.Type
 _NUMBER: Final = re.compile(r"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?")
-_COMPARISONS: Final = {"=": "==", "==": "==", "<>": "!=", "!=": "!=", "<": "<", "<=": "<=", ">": ">", ">=": ">="}
+_COMPARISONS: Final = {exp.EQ: "==", exp.NEQ: "!=", exp.LT: "<", exp.LTE: "<=", exp.GT: ">", exp.GTE: ">="}
 _ORDERED: Final = frozenset(("number", "date", "timestamp", "timestamptz"))
-_INTEGER_TYPES: Final = ("SMALLINT", "INTEGER", "BIGINT")
-_FUNCTIONS: Final = {
-    "LOWER": ("LOWER", "text"),
-    "UPPER": ("UPPER", "text"),
-    "LENGTH": ("CHAR_LENGTH", "number"),
-    "CHAR_LENGTH": ("CHAR_LENGTH", "number"),
-}
+_INTEGER_TYPES: Final = (_Type.SMALLINT, _Type.INT, _Type.BIGINT)
+_FUNCTIONS: Final = {exp.Lower: ("LOWER", "text"), exp.Upper: ("UPPER", "text"), exp.Length: ("CHAR_LENGTH", "number")}
 
 
 class UntranslatableError(Exception):
@@ -60,42 +58,27 @@ class _Condition(NamedTuple):
         return _Condition(f"!({self.is_not_false})", f"!({self.is_true})")
 
 
-def tokenize(sql: str) -> list[str]:
-    """Split SQL into tokens, without comments."""
-    return [token for token in _TOKEN.findall(sql) if token]
-
-
-def split_list(tokens: Sequence[str], start: int) -> tuple[list[list[str]], int]:
-    """Split the list in the parentheses that open at `start`. Also returns the position after them."""
-    items: list[list[str]] = [[]]
-    depth, at = 0, start + 1
-    while depth or tokens[at] != ")":
-        depth += (tokens[at] == "(") - (tokens[at] == ")")
-        if tokens[at] == "," and not depth:
-            items.append([])
-        else:
-            items[-1].append(tokens[at])
-        at += 1
-    return items, at + 1
-
-
 class Translator:
-    """A recursive descent parser for one expression over some columns. Its methods raise UntranslatableError."""
+    """Translates one expression over some columns. Its methods, and its creation, raise UntranslatableError."""
 
-    def __init__(self, sql: str, columns: Mapping[str, Operand]) -> None:
-        self._tokens, self._columns = tokenize(sql)[::-1], columns
+    def __init__(self, sql: str, dialect: Dialect, columns: Mapping[str, Operand]) -> None:
+        self._dialect, self._columns = dialect, columns
+        try:
+            self._tree = _parse(sql, dialect, columns)
+        except (SqlglotError, RecursionError):
+            raise UntranslatableError from None
 
     def check(self) -> str:
         """Translate a check constraint."""
-        return _condition(self._whole()).is_not_false
+        return self._condition(self._tree).is_not_false
 
     def predicate(self) -> str:
         """Translate the condition of a partial index."""
-        return _condition(self._whole()).is_true
+        return self._condition(self._tree).is_true
 
     def operand(self) -> Operand:
         """Translate an indexed expression."""
-        return _operand(self._whole())
+        return self._operand(self._tree)
 
     def literal(self) -> Any:
         """Evaluate a constant."""
@@ -103,122 +86,109 @@ class Translator:
         _require(operand.is_literal)
         return json.loads(operand.aql)
 
-    def _whole(self) -> Operand | _Condition:
-        found = self._disjunction()
-        _require(not self._tokens)
-        return found
+    def _condition(self, node: exp.Expr) -> _Condition:
+        match node := node.unnest():
+            case exp.And() | exp.Or():
+                return _join("&&" if isinstance(node, exp.And) else "||", [*map(self._condition, node.flatten(False))])
+            case exp.Not(this=exp.Is() as test):
+                return self._null_test(test, is_negated=True)
+            case exp.Not():
+                return self._condition(node.this).negated()
+            case exp.Is():
+                return self._null_test(node, is_negated=False)
+            case exp.Between() if not node.args.get("symmetric"):
+                value, low, high = (self._operand(node.args[name]) for name in ("this", "low", "high"))
+                return _join("&&", [_compare(value, ">=", low), _compare(value, "<=", high)])
+            case exp.In():
+                return _compare(self._operand(node.this), "IN", self._list(node.expressions))
+            case exp.EQ(expression=exp.Any() as among):
+                return _compare(self._operand(node.this), "IN", self._operand(among.this))
+            case exp.NEQ(expression=exp.All() as among):
+                return _compare(self._operand(node.this), "NOT IN", self._operand(among.this))
+            case exp.NEQ(expression=exp.Anonymous(expressions=[among]) as call) if call.name.upper() == "ALL":
+                return _compare(self._operand(node.this), "NOT IN", self._operand(among))
+            case _ if type(node) in _COMPARISONS:
+                return _compare(self._operand(node.this), _COMPARISONS[type(node)], self._operand(node.expression))
+            case _:
+                flag = self._operand(node)
+                _require(flag.kind == "boolean")
+                return _Condition(f"{flag.aql} == true", f"{flag.aql} != false")
 
-    def _disjunction(self) -> Operand | _Condition:
-        return self._chain("OR", "||", lambda: self._chain("AND", "&&", self._comparison))
+    def _null_test(self, node: exp.Is, *, is_negated: bool) -> _Condition:
+        column = self._operand(node.this)
+        _require(isinstance(node.expression, exp.Null) and column in self._columns.values())
+        test = f"{column.aql} {'==' if is_negated == bool(node.args.get('negate')) else '!='} null"
+        return _Condition(test, test)
 
-    def _chain(self, word: str, operator: str, parse: Callable[[], Operand | _Condition]) -> Operand | _Condition:
-        parts = [parse()]
-        while self._accept(word):
-            parts.append(parse())
-        return parts[0] if len(parts) == 1 else _join(operator, [_condition(part) for part in parts])
+    def _operand(self, node: exp.Expr) -> Operand:
+        match node := node.unnest():
+            case exp.Literal(is_string=True):
+                return Operand(json.dumps(node.name, ensure_ascii=False), "text", is_literal=True)
+            case exp.Literal():
+                return _number(node.name)
+            case exp.Neg(this=exp.Literal(is_string=False) as number):
+                return _number(f"-{number.name}")
+            case exp.Boolean():
+                return Operand(json.dumps(node.this), "boolean", is_literal=True)
+            case exp.Array():
+                return self._list(node.expressions)
+            case exp.Cast() if self._dialect == "postgres":
+                return _cast(self._operand(node.this), node.to)
+            case exp.Column(table=""):
+                name, known = node.name, self._columns
+                matches = [name] if name in known else [one for one in known if one.lower() == name.lower()]
+                _require(len(matches) == 1)
+                return known[matches[0]]
+            case _:
+                _require(type(node) in _FUNCTIONS and len(list(node.iter_expressions())) == 1)
+                (function, kind), argument = _FUNCTIONS[type(node)], self._operand(node.this)
+                _require(argument.kind == "text")
+                return Operand(f"{function}({argument.aql})", kind, argument.nullable)
 
-    def _comparison(self) -> Operand | _Condition:
-        if self._accept("NOT"):
-            return _condition(self._comparison()).negated()
-        left = self._primary()
-        if self._accept("IS"):
-            test = f"{_operand(left).aql} {'!=' if self._accept('NOT') else '=='} null"
-            _require(self._accept("NULL") and left in self._columns.values())
-            return _Condition(test, test)
-        if operator := _COMPARISONS.get(self._accept(*_COMPARISONS)):
-            if self._accept("ANY" if operator == "==" else "ALL"):
-                _require(operator in ("==", "!="))
-                return _compare(left, "IN" if operator == "==" else "NOT IN", self._primary())
-            return _compare(left, operator, self._primary())
-        if self._accept("NOT"):
-            return self._membership(left).negated()
-        return self._membership(left) if self._peek() in ("IN", "BETWEEN") else left
-
-    def _membership(self, left: Operand | _Condition) -> _Condition:
-        if self._accept("BETWEEN"):
-            lower = _compare(left, ">=", self._primary())
-            _require(self._accept("AND"))
-            return _join("&&", [lower, _compare(left, "<=", self._primary())])
-        _require(self._accept("IN") and self._accept("("))
-        return _compare(left, "IN", self._list(")"))
-
-    def _list(self, end: str) -> Operand:
-        items = [_operand(self._primary())]
-        while self._accept(","):
-            items.append(_operand(self._primary()))
-        _require(self._accept(end) and all(item.is_literal and item.kind == items[0].kind for item in items))
+    def _list(self, nodes: Sequence[exp.Expr]) -> Operand:
+        items = [self._operand(node) for node in nodes]
+        _require(items and all(item.is_literal and item.kind == items[0].kind for item in items))
         return Operand(f"[{', '.join(item.aql for item in items)}]", f"{items[0].kind}[]", is_literal=True)
 
-    def _primary(self) -> Operand | _Condition:
-        found = self._atom()
-        while self._accept("::"):
-            found = self._cast(_operand(found))
-        return found
 
-    def _atom(self) -> Operand | _Condition:
-        token = self._next()
-        if token == "(":
-            inner = self._disjunction()
-            _require(self._accept(")"))
-            return inner
-        if token == "ARRAY[":
-            return self._list("]")
-        if token == "-" or token[0].isdigit():
-            return _number(token + self._next() if token == "-" else token)
-        if token[0] == "'":
-            return Operand(json.dumps(_unquote(token), ensure_ascii=False), "text", is_literal=True)
-        if token.upper() in ("TRUE", "FALSE"):
-            return Operand(token.lower(), "boolean", is_literal=True)
-        if self._peek() == "(":
-            argument = _operand(self._atom())
-            _require(token.upper() in _FUNCTIONS and argument.kind == "text")
-            function, kind = _FUNCTIONS[token.upper()]
-            return Operand(f"{function}({argument.aql})", kind, argument.nullable)
-        name = _unquote(token)
-        matches = [name] if name in self._columns else [one for one in self._columns if one.lower() == name.lower()]
-        _require(len(matches) == 1)
-        return self._columns[matches[0]]
+def _parse(sql: str, dialect: Dialect, columns: Container[str]) -> exp.Expr:
+    grammar, text = sqlglot.Dialect.get_or_raise(dialect), f"({sql}\n)"
+    tokens = grammar.tokenize(text)
+    for before, token in pairwise(tokens):  # sqlglot reserves more words than the databases do, such as release
+        is_word = text[token.start].isalpha() and text[token.start : token.end + 1] in columns
+        if is_word and before.token_type not in (TokenType.DCOLON, TokenType.DOT):
+            token.token_type = TokenType.VAR
+    tree, *others = grammar.parser().parse(tokens, text)
+    if tree is None or others:
+        raise UntranslatableError
+    return tree
 
-    def _cast(self, operand: Operand) -> Operand:
-        """Accept the casts that PostgreSQL adds to an expression, if they change no value."""
-        name = self._next().upper()
-        while self._accept("."):
-            name = self._next().upper()
-        self._accept("VARYING", "PRECISION")
-        is_array = bool(self._accept("[]"))
-        if name in ("TEXT", "CHARACTER"):
-            _require(operand.kind == ("text[]" if is_array else "text"))
-            return operand
-        _require(not is_array)
-        if name in (*_INTEGER_TYPES, "NUMERIC", "DOUBLE"):
-            number = _number(operand.aql.strip('"')) if operand.is_literal else operand
-            is_exact = name not in _INTEGER_TYPES or (number.is_literal and "." not in number.aql)
-            _require(number.kind == "number" and is_exact)
-            return number
-        # Such as a label of an enum. It can only be compared with a column that is stored as the same text.
-        _require(operand.is_literal and operand.kind == "text" and name != "CITEXT")
-        if name == "BPCHAR":  # its padding does not count, and is not copied
-            return operand._replace(aql=f'{operand.aql[:-1].rstrip(" ")}"')
+
+def _cast(operand: Operand, type_: exp.DataType) -> Operand:
+    """Accept the casts that PostgreSQL adds to an expression, if they change no value."""
+    is_array = type_.this == _Type.ARRAY and bool(type_.expressions)
+    element = type_.expressions[0] if is_array else type_
+    _require(not element.expressions)  # a length or a precision may cut the value
+    if element.this in (_Type.TEXT, _Type.VARCHAR):
+        _require(operand.kind == ("text[]" if is_array else "text"))
         return operand
-
-    def _peek(self) -> str:
-        return self._tokens[-1].upper() if self._tokens else ""
-
-    def _next(self) -> str:
-        _require(self._tokens)
-        return self._tokens.pop()
-
-    def _accept(self, *words: str) -> str:
-        return self._next() if self._peek() in words else ""
+    _require(not is_array)
+    if type_.this in (*_INTEGER_TYPES, _Type.DECIMAL, _Type.DOUBLE):
+        number = _number(operand.aql.strip('"')) if operand.is_literal else operand
+        is_exact = type_.this not in _INTEGER_TYPES or (number.is_literal and "." not in number.aql)
+        _require(number.kind == "number" and is_exact)
+        return number
+    # Such as a label of an enum. It can only be compared with a column that is stored as the same text.
+    name = type_.sql().rpartition(".")[2].upper()
+    _require(operand.is_literal and operand.kind == "text" and name != "CITEXT")
+    if name == "BPCHAR":  # its padding does not count, and is not copied
+        return operand._replace(aql=f'{operand.aql[:-1].rstrip(" ")}"')
+    return operand
 
 
 def _require(condition: object) -> None:
     if not condition:
         raise UntranslatableError
-
-
-def _unquote(token: str) -> str:
-    return token[1:-1].replace(token[-1] * 2, token[-1]) if token[0] in "'\"`[" else token
 
 
 def _number(text: str) -> Operand:
@@ -227,21 +197,7 @@ def _number(text: str) -> Operand:
     return Operand(text, "number", is_literal=True)
 
 
-def _operand(found: Operand | _Condition) -> Operand:
-    if isinstance(found, _Condition):
-        raise UntranslatableError
-    return found
-
-
-def _condition(found: Operand | _Condition) -> _Condition:
-    if isinstance(found, _Condition):
-        return found
-    _require(found.kind == "boolean")
-    return _Condition(f"{found.aql} == true", f"{found.aql} != false")
-
-
-def _compare(first: Operand | _Condition, operator: str, second: Operand | _Condition) -> _Condition:
-    left, right = _operand(first), _operand(second)
+def _compare(left: Operand, operator: str, right: Operand) -> _Condition:
     if left.kind == "boolean" and right.aql in ("0", "1", "[0, 1]", "[1, 0]"):  # as SQLite writes them
         words = right.aql.replace("0", "false").replace("1", "true")
         right = Operand(words, right.kind.replace("number", "boolean"))

@@ -26,7 +26,7 @@ from themis_cli.databases.generators import sqlite_generator
 from themis_cli.databases.json_numbers import storable_json
 from themis_cli.databases.relational import Column, Table, declare_types, define_collection, note_differences, quote
 from themis_cli.databases.source import Rows, SourceDatabase, SourceOptions, SourceTable
-from themis_cli.databases.sql_expressions import Translator, UntranslatableError, tokenize
+from themis_cli.databases.sql_expressions import Translator, UntranslatableError
 from themis_cli.files.errors import FileError
 from themis_cli.files.timestamps import encode_timestamp
 
@@ -84,7 +84,9 @@ class _Snapshot:
     def describe(self) -> SourceDatabase:
         database, statements = self._database, self._list_tables()
         names = list(statements)
-        tables = {names[at]: Table(name) for at, name in database.select(names, self._options.collection).items()}
+        tables = {
+            names[at]: Table(name, "sqlite") for at, name in database.select(names, self._options.collection).items()
+        }
         for name, table in tables.items():
             table.primary_key = catalog.primary_key(self._connection, name)
             self._add_columns(name, table)
@@ -105,7 +107,7 @@ class _Snapshot:
         listed = "SELECT type, name, tbl_name, sql FROM sqlite_master WHERE type <> 'index' ORDER BY name"
         tables, virtual = dict[str, str](), set[str]()
         for kind, name, owner, sql in self._connection.execute(listed).fetchall():
-            if tokenize(sql)[1].upper() == "VIRTUAL":
+            if catalog.tokenize(sql)[1].upper() == "VIRTUAL":
                 virtual.add(name)
                 what = f"virtual table {name}, with its rows"
             elif kind != "table":
@@ -262,7 +264,7 @@ def _column(name: str, declared: str, classes: set[str], *, is_nullable: bool) -
 
 
 def _default(sql: str, column: Column) -> Any:
-    value = Translator(sql, {}).literal()
+    value = Translator(sql, "sqlite", {}).literal()
     if column.kind == "boolean" and value in (0, 1):
         return bool(value)
     numbers = (int, float) if column.schema.get("type") == ["number"] else (int,)

@@ -3,13 +3,24 @@
 from __future__ import annotations
 
 import sqlite3
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from itertools import groupby, pairwise
 
-from themis_cli.databases.relational import Check, ForeignKey, Index, Table, quote
-from themis_cli.databases.sql_expressions import split_list, tokenize
+import sqlglot
+from sqlglot.errors import TokenError
 
-__all__ = ["add_checks", "add_foreign_keys", "add_indexes", "primary_key"]
+from themis_cli.databases.relational import Check, ForeignKey, Index, Table, quote
+
+__all__ = ["add_checks", "add_foreign_keys", "add_indexes", "primary_key", "tokenize"]
+
+
+def tokenize(sql: str) -> list[str]:
+    """Split a statement into tokens as it spells them, without comments. Raises sqlite3.Error."""
+    closed = f"{sql} /**/"  # SQLite lets a comment stay open
+    try:
+        return [sql[token.start : token.end + 1] for token in sqlglot.tokenize(closed, dialect="sqlite")]
+    except TokenError as error:
+        raise sqlite3.DatabaseError(error) from None
 
 
 def primary_key(connection: sqlite3.Connection, name: str) -> list[str]:
@@ -20,7 +31,7 @@ def primary_key(connection: sqlite3.Connection, name: str) -> list[str]:
 def add_checks(table: Table, statement: str, omissions: list[str]) -> None:
     """Add the checks and collations of a CREATE TABLE, which lists its columns before its other constraints."""
     tokens = tokenize(statement)
-    for column, definition in zip(table.columns.values(), split_list(tokens, tokens.index("("))[0], strict=False):
+    for column, definition in zip(table.columns.values(), _split_list(tokens, tokens.index("("))[0], strict=False):
         collation = dict(pairwise(token.upper().strip('"') for token in definition)).get("COLLATE", "BINARY")
         column.ignores_case = collation == "NOCASE"
         if collation not in ("BINARY", "NOCASE"):
@@ -29,7 +40,7 @@ def add_checks(table: Table, statement: str, omissions: list[str]) -> None:
     for at, token in enumerate(tokens):
         if token.upper() == "CHECK":
             name = tokens[at - 1].strip("\"`[]'") if tokens[at - 2].upper() == "CONSTRAINT" else "check"
-            table.checks.append(Check(name, " ".join(split_list(tokens, at + 1)[0][0])))
+            table.checks.append(Check(name, " ".join(_split_list(tokens, at + 1)[0][0])))
         elif token.upper() == "ON" and tokens[at + 1].upper() == "CONFLICT":
             omissions.append(f"ON CONFLICT {tokens[at + 2]} of {table.name}")
 
@@ -43,7 +54,7 @@ def add_indexes(table: Table, connection: sqlite3.Connection, name: str) -> None
             "SELECT name, upper(coll) FROM pragma_index_xinfo(?) WHERE key", [index]
         ).fetchall()
         tokens = tokenize(statement or "()")
-        expressions, end = split_list(tokens, tokens.index("("))
+        expressions, end = _split_list(tokens, tokens.index("("))
         keys: list[str] = []
         for at, (column, collation) in enumerate(columns):
             if column is None:
@@ -87,3 +98,17 @@ def _count_orphans(connection: sqlite3.Connection, child: str, parent: str, key:
     refers = " AND ".join(f"c.{quote(column)} IS NOT NULL" for column in key.columns)
     orphans = f"{quote(child)} c WHERE {refers} AND NOT EXISTS (SELECT 1 FROM {quote(parent)} p WHERE {join})"
     return int(connection.execute(f"SELECT count(*) FROM {orphans}").fetchone()[0])
+
+
+def _split_list(tokens: Sequence[str], start: int) -> tuple[list[list[str]], int]:
+    """Split the list in the parentheses that open at `start`. Also returns the position after them."""
+    items: list[list[str]] = [[]]
+    depth, at = 0, start + 1
+    while depth or tokens[at] != ")":
+        depth += (tokens[at] == "(") - (tokens[at] == ")")
+        if tokens[at] == "," and not depth:
+            items.append([])
+        else:
+            items[-1].append(tokens[at])
+        at += 1
+    return items, at + 1

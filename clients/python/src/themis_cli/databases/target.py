@@ -2,147 +2,149 @@
 
 A copy is one schema change: the rows go to its staging collections, and the server validates and publishes them at
 once. Its label names the source, which is how the next run finds what a killed one has left.
+
+Tables that are too many for one change take several, one after the other, and get their foreign keys at the end.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final, cast
 from uuid import uuid4
 
-import msgspec
+from msgspec.structs import replace
 
-from themis import AlreadyExists, ApiError, ErrorCode, NamespaceNotFound, ThemisClient, ThemisError
-from themis._generated.models import Collection, CollectionChange, ConstraintViolation, GraphCreate, Model, SchemaChange
+from themis import AlreadyExists, NamespaceNotFound, ThemisClient, ThemisError, TooLarge
+from themis._generated.models import Collection, CollectionChange, Model, SchemaChange
 from themis_cli.databases.existing import ExistingCollections, raise_sequences
-from themis_cli.databases.generators import omit_newer_features
-from themis_cli.databases.source import SourceDatabase
-from themis_cli.databases.stepwise import StepwiseTarget
-from themis_cli.files.errors import FileError
+from themis_cli.databases.publication import await_publication, define, graphs_to_create
+from themis_cli.databases.source import SourceDatabase, SourceTable
+from themis_cli.files.definition import set_foreign_keys
 from themis_cli.schema import staged_change
-from themis_cli.schema.definitions import GraphDefinition
 from themis_cli.schema.errors import reason_of
 from themis_cli.schema.validation import Report
 
 __all__ = ["Target"]
 
 _KEEP_ALIVE_S: Final = 600.0
-_TOO_LARGE: Final = (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.BODY_TOO_LARGE)
 
 
 class Target:
     """The client's namespace as the target of a copy.
 
     Attributes:
-        collections: Where the rows go, by the final names.
+        tables: Those of the present change.
+        collections: Where their rows go, by the final names.
+        remaining: The tables for later changes.
     """
 
     def __init__(self, client: ThemisClient, database: SourceDatabase, report: Report, *, replaces: bool) -> None:
         self._client, self._database, self._report, self._replaces = client, database, report, replaces
         self._existing = ExistingCollections(client, database, replaces=replaces)
-        self._stepwise = StepwiseTarget(client, database, report, replaces=replaces)
-        self._label = f"themis import of {self._existing.source}"
         self._change: SchemaChange | None = None
+        self._is_split = False
         self._kept_alive_s = time.monotonic()
+        self.tables: Sequence[SourceTable] = ()
         self.collections: dict[str, Collection] = {}
-
-    @property
-    def takes_runs(self) -> bool:
-        """Whether `collections` can be loaded as sorted runs."""
-        return self._change is not None
+        self.remaining: Sequence[SourceTable] = database.tables
 
     def replaced(self) -> list[str]:
         """Return the existing collections that the copy would replace. Raises FileError if it may not."""
         return self._existing.replaced()
 
-    def stage(self) -> None:
-        """Discard what an interrupted copy of the source has left, and create staging collections."""
-        for abandoned in staged_change.unfinished(self._client, self._label):
+    def prepare(self) -> None:
+        """Discard what an interrupted copy of the source has left. Raises FileError if collections are in the way."""
+        for abandoned in staged_change.unfinished(self._client, self._existing.label):
             if staged_change.cancel(self._client, abandoned).state != "done":
                 self._report("Starting over: dropped the collections of an incomplete copy.")
         self.replaced()
-        self._stepwise.drop_leftovers()
-        try:
-            self._change = self._start()
-        except NamespaceNotFound:
-            with suppress(AlreadyExists):  # created concurrently
-                self._client.create_namespace(self._client.namespace)
-            self._change = self._start()
-        if self._change is None:
-            self.collections = self._stepwise.stage()
-        else:
-            self.collections = {one.collection: self._client.get_collection(one.name) for one in self._change.staging}
+
+    def stage(self) -> None:
+        """Create staging collections for the remaining tables, or for as many as one change holds."""
+        self.tables, change = self.remaining, None
+        while change is None:
+            try:
+                change = self._change = self._start()
+            except TooLarge:
+                if len(self.tables) == 1:
+                    raise
+                self._split()
+                self.tables = self.tables[: len(self.tables) // 2]
+        self.remaining = self.remaining[len(self.tables) :]
+        self.collections = {one.collection: self._client.get_collection(one.name) for one in change.staging}
 
     def keep_alive(self) -> None:
         """Write a row and delete it, now and then: the server cancels a change that has had no write for an hour."""
-        if self._change is not None and time.monotonic() - self._kept_alive_s >= _KEEP_ALIVE_S:
+        if time.monotonic() - self._kept_alive_s >= _KEEP_ALIVE_S:
             self._kept_alive_s, staging, key = time.monotonic(), next(iter(self.collections.values())), str(uuid4())
             self._client.put(cast(Model, staging.model), staging.name, key, {})
             self._client.delete(cast(Model, staging.model), staging.name, key)
 
     def publish(self) -> None:
-        """Add the definitions, and give the collections their names. Raises FileError if nothing was changed."""
-        client = self._client
-        if self._change is None:
-            self._stepwise.publish()
-            return
-        raise_sequences(client, self._database)
-        committed = staged_change.commit(client, self._change, self._definitions(), list(self._graphs()), lenient=True)
-        ended = staged_change.wait_for_end(client, committed, self._report)
-        if ended.state != "done":
-            raise FileError(f"The copy could not be published: {ended.error or 'its job was canceled'}.")
-        self._database.omissions += map(_omission, ended.violations)
+        """Add the definitions, and give the staging collections their names. Raises FileError."""
+        client, database = self._client, self._database
+        assert self._change is not None
+        raise_sequences(client, database)
+        graphs = [] if self.remaining else list(graphs_to_create(client, database, replaces=self._replaces))
+        included = () if self._is_split else graphs
+        committed = staged_change.commit(client, self._change, self._definitions(), included, lenient=True)
+        await_publication(client, database, committed, self._report)
+        if self._is_split and not self.remaining:
+            children = [
+                replace(staged_change.collection_to_define(table.name, table.definition), options=None, indexes=None)
+                for table in database.tables
+                if table.definition.foreign_keys
+            ]
+            define(client, database, self._existing.label, [*children, *graphs], self._report)
 
     def abandon(self) -> None:
-        """After a failure, discard the copy if that is possible, and say what is in force."""
-        if self._change is None and not self.collections:
+        """After a failure, discard the unpublished rows if that is possible, and say what is in force."""
+        if self._change is None and not self._is_split:
             return
-        outcome = "The copy is incomplete. Run the command again to start over."
         try:
-            if self._change is not None and staged_change.cancel(self._client, self._change).state == "done":
-                outcome = "The copy was already published, and is in force."
-            elif self._change is not None:
-                outcome = "The copy is incomplete, and no collection was changed. Run the command again to start over."
+            is_published = self._change is not None and staged_change.cancel(self._client, self._change).state == "done"
         except ThemisError as error:
-            outcome = f"The job of the copy could not be canceled ({reason_of(error)}). Run the command again."
-        self._report(outcome)
-
-    def _start(self) -> SchemaChange | None:
-        try:
-            change = staged_change.start(self._client, self._label, self._definitions(), lenient=True)
-        except ApiError as error:
-            if error.code not in _TOO_LARGE:
-                raise
-            change, why = None, "they are too many for one schema change"
+            self._report(f"The job of the copy could not be canceled ({reason_of(error)}). Run the command again.")
+            return
+        if self._is_split:
+            self._report(
+                "The copy is incomplete: some collections may have the new rows, and foreign keys and graphs may be "
+                "missing. Run the command again with --replace."
+            )
+        elif is_published:
+            self._report("The copy was already published, and is in force.")
         else:
-            why = "a node has a release before 0.7"
-            if change is None:
-                omit_newer_features(self._database)
-        if change is None:
-            self._report(f"The collections are published one by one, because {why}.")
-        return change
+            self._report("The copy is incomplete, and no collection was changed. Run the command again to start over.")
+
+    def _start(self) -> SchemaChange:
+        client, label = self._client, self._existing.label
+        try:
+            return staged_change.start(client, label, self._definitions(), lenient=True)
+        except NamespaceNotFound:
+            with suppress(AlreadyExists):  # created concurrently
+                client.create_namespace(client.namespace)
+            return staged_change.start(client, label, self._definitions(), lenient=True)
+
+    def _split(self) -> None:
+        """Go on with several changes. None can replace a collection that one of another change refers to."""
+        if self._is_split:
+            return
+        self._report("The tables are too many for one schema change, so they take several, and the copy is not atomic.")
+        client, replaced, self._is_split = self._client, self.replaced(), True
+        for graph in client.list_graphs() if replaced else ():
+            if graph.name in self._database.graphs:
+                client.drop_graph(graph.name)
+        for child in {one.collection for name in replaced for one in client.get_collection(name).referenced_by or ()}:
+            set_foreign_keys(client, child, [])
 
     def _definitions(self) -> list[CollectionChange]:
         """Some are complete only once the rows have been read."""
-        return [
-            staged_change.collection_to_load(table.name, table.definition, replaces=self._replaces)
-            for table in self._database.tables
-        ]
-
-    def _graphs(self) -> Iterator[GraphCreate]:
-        wanted = self._database.graphs
-        kept = {graph.name: graph for graph in self._client.list_graphs()} if wanted and not self._replaces else {}
-        for name, graph in wanted.items():
-            if name not in kept:
-                yield staged_change.graph_to_create(name, graph)
-            elif msgspec.convert(msgspec.to_builtins(kept[name]), GraphDefinition) != graph:
-                self._database.omissions.append(f"graph {name}: the namespace has another; --replace replaces it")
-
-
-def _omission(violation: ConstraintViolation) -> str:
-    if violation.kind == "graph":
-        return f"{'integrity of ' if violation.count else ''}graph {violation.name}: {violation.detail}"
-    what = f"{violation.kind.replace('_', ' ')} {violation.name}".strip()
-    return f"{what} of {violation.collection}: {violation.detail}"
+        changes: list[CollectionChange] = []
+        for table in self.tables:
+            definition = table.definition
+            if self._is_split and definition.schema is not None:
+                definition = replace(definition, schema=replace(definition.schema, foreign_keys=None))
+            changes.append(staged_change.collection_to_load(table.name, definition, replaces=self._replaces))
+        return changes

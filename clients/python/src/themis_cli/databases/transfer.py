@@ -24,7 +24,7 @@ from themis_cli.files.errors import FileError
 from themis_cli.files.loading import ImportCounts
 from themis_cli.files.pieces import EncodedBatch, PieceLoader, announcing, load_entities
 from themis_cli.files.reader import CHUNK_ROWS, KEY, RejectedRow
-from themis_cli.files.report import Progress
+from themis_cli.terminal.progress import Progress
 
 __all__ = ["Transfer"]
 
@@ -49,9 +49,7 @@ class Transfer:
         self._read = 0
         self.digest = Digest()
 
-    def load(
-        self, client: ThemisClient, collection: Collection, reject: Callable[[RejectedRow], None], *, as_runs: bool
-    ) -> ImportCounts:
+    def load(self, client: ThemisClient, collection: Collection, reject: Callable[[RejectedRow], None]) -> ImportCounts:
         """Store the rows in an empty collection without constraints."""
         table, count, withdrawn = self._table, self._table.count, Digest()
         # Rows that share a key replace each other, which the comparison detects.
@@ -67,18 +65,15 @@ class Transfer:
 
         ingest = announcing(partial(load_entities, client, collection.name), total_rows=count or 0)
         loader = PieceLoader(
-            ingest if as_runs else lambda rows: range(len(rows)),
+            ingest,
             writer,
             lambda row: reject(self._withdraw(row, withdrawn)),
             report,
             overlaps=True,
             decode=_decode_members,
         )
-        try:
-            with closing(self._batches()) as batches:
-                counts = loader.load(batches)
-        finally:
-            progress.end()
+        with progress, closing(self._batches()) as batches:
+            counts = loader.load(batches)
         self.digest = Digest(self.digest.count - withdrawn.count, self.digest.total - withdrawn.total)
         return counts
 
@@ -97,8 +92,8 @@ class Transfer:
             progress(rows)
             between_pages()
 
-        stored = stored_digest(client, collection.name, report)
-        progress.end()
+        with progress:
+            stored = stored_digest(client, collection.name, report)
         if stored != self.digest:
             raise FileError(
                 f"{name} differs: the source has {self.digest}; the copy has {stored}. Check that no two rows have "

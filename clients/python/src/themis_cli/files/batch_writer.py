@@ -5,11 +5,19 @@ Writes are idempotent, so a batch that failed transiently or has an unknown outc
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime
 from threading import Event
 from typing import Any, Final, Literal, NamedTuple, TypeAlias, TypeVar
+
+from tenacity import (
+    Retrying,
+    retry_if_exception_type,
+    sleep_using_event,
+    stop_after_delay,
+    stop_when_event_set,
+    wait_fixed,
+)
 
 from themis import (
     ApiError,
@@ -192,13 +200,14 @@ class BatchWriter:
             return None
 
     def _repeat(self, write: Callable[[], _T]) -> _T:
-        deadline = time.monotonic() + _RETRY_TIMEOUT_S
-        while True:
-            try:
-                return write()
-            except TRANSIENT_ERRORS:
-                if time.monotonic() > deadline or self._stopped.wait(_RETRY_DELAY_S):
-                    raise
+        retrying = Retrying(
+            retry=retry_if_exception_type(TRANSIENT_ERRORS),
+            stop=stop_after_delay(_RETRY_TIMEOUT_S) | stop_when_event_set(self._stopped),
+            wait=wait_fixed(_RETRY_DELAY_S),
+            sleep=sleep_using_event(self._stopped),
+            reraise=True,
+        )
+        return retrying(write)
 
     def _put(self, items: Sequence[Item]) -> BatchOutcome:
         # Documents first: a point would otherwise create its series' document with only the tags.

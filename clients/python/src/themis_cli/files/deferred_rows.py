@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import BinaryIO, Final, NamedTuple
 
 from themis_cli import exact_json
+from themis_cli.components import strong_components
 from themis_cli.files.batch_writer import BatchOutcome, BatchWriter, Item
 from themis_cli.files.constraints import Constraints, uuid_of
 from themis_cli.files.reader import CHUNK_ROWS, batched
@@ -60,7 +61,7 @@ class DeferredRows:
         """Write all rows."""
         rows = list(self._rows.values())
         index = {row.uuid: at for at, row in enumerate(rows)}
-        components = _components([[index[uuid] for uuid in row.parents if uuid in index] for row in rows])
+        components = strong_components([[index[uuid] for uuid in row.parents if uuid in index] for row in rows])
         for pack in _packs([rows[at] for at in component] for component in components):
             members = [row for component in pack for row in component]
             if len(members) == len(pack):
@@ -109,32 +110,3 @@ def _packs(components: Iterable[list[_Row]]) -> Iterator[list[list[_Row]]]:
         count, size = count + len(component), size + own_size
     if pack:
         yield pack
-
-
-def _components(parents: Sequence[Sequence[int]]) -> list[list[int]]:
-    """Return the strongly connected components of a graph, parents first, each in postorder (Kosaraju's algorithm)."""
-    children: list[list[int]] = [[] for _ in parents]
-    for child, its_parents in enumerate(parents):
-        for parent in its_parents:
-            children[parent].append(child)
-    order = [node for tree in _depth_first(parents, range(len(parents))) for node in tree]
-    rank = {node: at for at, node in enumerate(order)}
-    return [sorted(tree, key=rank.__getitem__) for tree in _depth_first(children, reversed(order))][::-1]
-
-
-def _depth_first(edges: Sequence[Sequence[int]], roots: Iterable[int]) -> Iterator[list[int]]:
-    """Yield the trees of a depth-first search, each in postorder."""
-    seen = bytearray(len(edges))
-    for root in roots:
-        if seen[root]:
-            continue
-        seen[root] = True
-        tree, path = list[int](), [(root, iter(edges[root]))]
-        while path:
-            node = next((one for one in path[-1][1] if not seen[one]), None)
-            if node is None:
-                tree.append(path.pop()[0])
-            else:
-                seen[node] = True
-                path.append((node, iter(edges[node])))
-        yield tree

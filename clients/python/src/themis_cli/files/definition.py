@@ -60,7 +60,7 @@ class Sidecar(CollectionDefinition, frozen=True, omit_defaults=True):
     def apply_schema_and_indexes(self, client: ThemisClient, name: str) -> None:
         """Apply the schema and indexes after loading, because rows older than the schema may not conform to it."""
         try:
-            apply_definition(client, NamespaceDefinition({name: self}), lambda _: None, validate=False)
+            apply_definition(client, NamespaceDefinition({name: self}))
         except SchemaError as error:
             if not isinstance(error.__cause__, CollectionNotFound):
                 raise

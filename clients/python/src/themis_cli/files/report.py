@@ -1,24 +1,19 @@
-"""Console output of an import: the dry-run preview, the progress line and the summary."""
+"""Console output of an import: the dry-run preview and the summary."""
 
 from __future__ import annotations
 
 import json
 import shutil
-import sys
-import time
-from collections.abc import Callable
-from typing import Any, Final, TextIO
+from typing import Any, Final
 
 from themis_cli.files.loading import ImportCounts
 from themis_cli.files.reader import ColumnPreview, RowReader
 from themis_cli.files.timestamps import preview_stored
-from themis_cli.shell.layout import format_table
+from themis_cli.terminal.table import format_table
 from themis_cli.terminal.text import escape_controls
 
-__all__ = ["Progress", "format_preview", "format_summary"]
+__all__ = ["format_preview", "format_summary"]
 
-_REDRAW_S: Final = 0.2
-_PLAIN_LINE_S: Final = 5.0
 _EXAMPLE_CHARS: Final = 40
 
 
@@ -77,34 +72,3 @@ def format_summary(name: str, counts: ImportCounts, elapsed_s: float) -> str:
     if counts.rejected:
         parts.append(f"{counts.rejected:,} rejected")
     return f"{name}: {counts.total():,} rows in {elapsed_s:.1f} s: {', '.join(parts)}"
-
-
-class Progress:
-    """A progress line: redrawn in place on a terminal, otherwise printed every few seconds."""
-
-    def __init__(self, name: str, share: Callable[[], float] | None, out: TextIO | None = None) -> None:
-        self._out: Any = out or sys.stderr
-        self._is_live = self._out.isatty()
-        self._name, self._share = name, share
-        self._started = self._drawn = time.monotonic()
-        self._before: int | None = None
-
-    def __call__(self, total: int) -> None:
-        """Report `total` rows as done; rate-limited."""
-        now = time.monotonic()
-        if self._before is None:
-            self._before = total  # rows done before an interruption
-        if now - self._drawn < (_REDRAW_S if self._is_live else _PLAIN_LINE_S):
-            return
-        self._drawn = now
-        rate = (total - self._before) / (now - self._started)
-        share = "" if self._share is None else f"{self._share():.0%}, "
-        line = f"{self._name}: {share}{total:,} rows, {rate:,.0f} rows/s"
-        self._out.write(f"\r\x1b[K{line}" if self._is_live else f"{line}\n")
-        self._out.flush()
-
-    def end(self) -> None:
-        """Clear the progress line."""
-        if self._is_live:
-            self._out.write("\r\x1b[K")
-            self._out.flush()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import time
 import warnings
 from collections.abc import Iterable
 from http import HTTPStatus
@@ -19,6 +18,7 @@ from themis_cli.schema.definitions import MIGRATIONS
 from themis_cli.schema.errors import SchemaError, reason_of
 from themis_cli.schema.validation import Report
 from themis_cli.shell.cursor import WAIT_S, new_query_id
+from themis_cli.waiting import wait_while
 
 __all__ = ["AqlRunner", "Resolution"]
 
@@ -29,7 +29,6 @@ _MARKER: Final = "// themis: no-transaction"
 _NO_TRANSACTION: Final = re.compile(r"^\s*//\s*themis:\s*no-transaction\s*$", re.MULTILINE)
 _INSERT_RECORD: Final = f"INSERT @migration_record INTO `{MIGRATIONS}`;\n"
 _SCRIPT_STATEMENTS_MAX: Final = 100
-_POLL_S: Final = 0.1
 
 
 class AqlRunner:
@@ -93,8 +92,7 @@ class AqlRunner:
     def _stop(self, query_id: str) -> None:
         """End the query of a run whose node has not noticed that it is gone."""
         self._client.stop_query(query_id)
-        while any(query.query_id == query_id for query in self._client.running_queries().items):
-            time.sleep(_POLL_S)
+        wait_while(lambda: any(query.query_id == query_id for query in self._client.running_queries().items))
 
     def _run_statements(self, done: int) -> None:
         for statement in self._statements[done:]:

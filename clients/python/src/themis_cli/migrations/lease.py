@@ -19,11 +19,11 @@ from themis_cli.schema.definitions import MIGRATIONS
 from themis_cli.schema.errors import SchemaError, reason_of
 from themis_cli.schema.steps import create_namespace
 from themis_cli.schema.validation import Report
+from themis_cli.waiting import wait_while
 
 __all__ = ["LEASE_KEY", "Lease"]
 
 LEASE_KEY: Final = "lease"
-_POLL_S: Final = 0.25
 _RENEWALS_PER_DURATION: Final = 5
 
 
@@ -75,16 +75,23 @@ class Lease:
 
     def _wait_until_free(self) -> int | None:
         """Return the version of an expired lease, or None once there is no lease."""
-        version, since = None, 0.0
-        while (held := self._read()) is not None:
+        version: int | None = None
+        since = 0.0
+
+        def is_held() -> bool:
+            nonlocal version, since
+            if (held := self._read()) is None:
+                version = None
+                return False
             if version is None:
                 self._report(f"Waiting for the migrations that {held.doc['holder']} is running.")
             if held.version != version:
                 version, since = held.version, time.monotonic()
-            elif time.monotonic() - since >= held.doc["duration_s"]:
-                return version
-            time.sleep(_POLL_S)
-        return None
+                return True
+            return bool(time.monotonic() - since < held.doc["duration_s"])
+
+        wait_while(is_held)
+        return version
 
     def _read(self) -> Entity[dict[str, Any]] | None:
         return self._client.get_entity("document", MIGRATIONS, LEASE_KEY)

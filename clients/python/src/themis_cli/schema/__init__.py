@@ -4,8 +4,7 @@
 - `planner` compares two descriptions and orders the `steps` between them. It does no I/O.
 - `defects` finds what exists but does not hold.
 - `staged_change` drives the server's job that changes everything or nothing, and `atomic` makes one of a plan.
-- Where the server cannot stage a plan, `stepwise` takes it in a safe order and undoes a failure.
-- `changes` runs steps, and `validation` waits for the index builds and checks that they start.
+- `changes` runs the steps themselves, for the definition of an export, and `validation` waits for index builds.
 - `yaml_text` is the syntax of schema files, `file_format` their structure, and `keywords` finds typos in a JSON Schema.
 - `file_plan` checks a file with the server's help, and plans its changes. `command` is `themis schema`.
 

@@ -1,25 +1,37 @@
-"""Applies the plan of a schema file as one staged change."""
+"""Applies the plan of a schema file as one staged change, or as several if it has hundreds of collections."""
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis import ApiError, ThemisClient, TooLarge
-from themis._generated.models import CollectionChange, CollectionOptionsChange, ConstraintViolation, SchemaChange
+from themis._generated.models import (
+    CollectionChange,
+    CollectionOptionsChange,
+    ConstraintViolation,
+    GraphCreate,
+    SchemaChange,
+)
+from themis_cli.components import strong_components
 from themis_cli.schema import staged_change
 from themis_cli.schema.definitions import NamespaceDefinition
 from themis_cli.schema.errors import Location, SchemaError, reason_of
 from themis_cli.schema.validation import Report
+from themis_cli.waiting import wait_while
 
 __all__ = ["AtomicChange", "await_earlier_runs", "label_of"]
 
 _LABEL: Final = "schema file "
 _NAME_CHARS_MAX: Final = 200
 _SECTIONS: Final = {"check": "checks", "foreign_key": "foreign_keys", "index": "indexes"}
+_UNCHANGED: Final = "Nothing was changed."
+_PARTLY_CHANGED: Final = "The earlier schema changes of this run are in force."
+_SPLIT: Final = "Note: the steps are too many for one schema change, so they take several and are not atomic."
 
 
 def label_of(file_name: str, checksum: str) -> str:
@@ -35,34 +47,60 @@ class AtomicChange:
         self._wanted = wanted
         self._targets = dict.fromkeys(targets)
         self.collections = list(dict.fromkeys(at[1] for at in self._targets if at[:1] == ("collections",)))
-        named = [at[1] for at in self._targets if at[:1] == ("graphs",)]
-        self._graphs = [name for name in named if name in wanted.graphs]
-        self._dropped_graphs = [name for name in named if name not in wanted.graphs]
+        self._outcome = _UNCHANGED
 
-    def run(self, client: ThemisClient, label: str, steps: Iterable[str], report: Report) -> bool:
-        """Report the steps and make the change; False, after saying why, if it cannot be staged. Raises SchemaError."""
-        with _canceling(client, label, report):
-            if (change := self._start(client, label, report)) is None:
-                return False
-            for step in steps:
-                report(step)
-            _follow(client, change, report)
-        return True
+    def run(self, client: ThemisClient, label: str, steps: Iterable[str], report: Report) -> None:
+        """Report the steps and make the change, or several if it is too large for one. Raises SchemaError."""
+        groups, lines = self._groups(), list(steps)
 
-    def _start(self, client: ThemisClient, label: str, report: Report) -> SchemaChange | None:
-        collections = list(map(self._collection, self.collections))
-        graphs = [staged_change.graph_to_create(name, self._wanted.graphs[name]) for name in self._graphs]
-        reason = "a node has a release before 0.7"
+        def change(part: Sequence[list[Location]]) -> None:
+            with _canceling(client, label, report, self._outcome):
+                started = self._start(client, label, [subject for group in part for subject in group])
+                if self._outcome == _UNCHANGED:
+                    for line in lines if len(part) == len(groups) else [_SPLIT, *lines]:
+                        report(line)
+                _follow(client, started, report, self._outcome)
+            self._outcome = _PARTLY_CHANGED
+
         try:
-            change = staged_change.start(client, label, collections, graphs, drop_graphs=self._dropped_graphs)
+            staged_change.in_parts(groups, change)
+        except TooLarge as error:
+            raise SchemaError(f"{reason_of(error)}\n{self._outcome}") from error
+        # A later change makes the shards check the graphs of an earlier one again.
+        for name in [at[1] for at in self._targets if at[:1] == ("graphs",) and at[1] in self._wanted.graphs]:
+            wait_while(partial(_is_checking, client, name))
+
+    def _groups(self) -> list[list[Location]]:
+        """Order the collections and graphs. Those of a group must change together."""
+        subjects = {at: number for number, at in enumerate(dict.fromkeys(at[:2] for at in self._targets if at))}
+        earlier: list[list[int]] = [[] for _ in subjects]
+        for first, then in self._dependencies():
+            if first in subjects and then in subjects:
+                earlier[subjects[then]].append(subjects[first])
+        listed = list(subjects)
+        return [[listed[number] for number in group] for group in strong_components(earlier)]
+
+    def _dependencies(self) -> Iterator[tuple[Location, Location]]:
+        """Yield pairs of which the first must not change after the second."""
+        yield from _references(self._wanted)
+        for parent, child in _references(self._current):
+            old, new = self._current.collections.get(parent[1]), self._wanted.collections.get(parent[1])
+            if old is None or new is None or old.primary_key != new.primary_key or child[0] == "graphs":
+                yield child, parent
+
+    def _start(self, client: ThemisClient, label: str, subjects: Sequence[Location]) -> SchemaChange:
+        chosen, wanted = set(subjects), self._wanted.graphs
+        names = [name for name in self.collections if ("collections", name) in chosen]
+        named = [name for section, name in subjects if section == "graphs"]
+        graphs = [staged_change.graph_to_create(name, wanted[name]) for name in named if name in wanted]
+        dropped = [name for name in named if name not in wanted]
+        try:
+            return staged_change.start(client, label, list(map(self._collection, names)), graphs, drop_graphs=dropped)
         except TooLarge:
-            change, reason = None, "they are too many for one transaction"
+            raise
         except ApiError as error:
-            outcome = "Run the command again." if error.outcome_unknown else "Nothing was changed."
-            raise SchemaError(f"{reason_of(error)}\n{outcome}", self._location(error)) from error
-        if change is None:
-            report(f"Note: the steps run one by one and are not atomic, because {reason}.")
-        return change
+            outcome = "Run the command again." if error.outcome_unknown else self._outcome
+            raise SchemaError(f"{reason_of(error)}\n{outcome}", self._location(error, names, graphs)) from error
 
     def _collection(self, name: str) -> CollectionChange:
         if (wanted := self._wanted.collections.get(name)) is None:
@@ -81,17 +119,31 @@ class AtomicChange:
             indexes=change.indexes if has_indexes else None,
         )
 
-    def _location(self, error: ApiError) -> Location:
+    def _location(self, error: ApiError, names: Sequence[str], graphs: Sequence[GraphCreate]) -> Location:
         match str(error.problem.get("pointer", "")).split("/")[1:]:
             case ["collections", at, "indexes", position, *_]:
-                name = self.collections[int(at)]
+                name = names[int(at)]
                 return "collections", name, "indexes", self._wanted.collections[name].indexes[int(position)].name
             case ["collections", at, *_]:
-                return "collections", self.collections[int(at)]
+                return "collections", names[int(at)]
             case ["graphs", at, *_]:
-                return "graphs", self._graphs[int(at)]
+                return "graphs", graphs[int(at)].name
             case _:
                 return ()
+
+
+def _is_checking(client: ThemisClient, graph: str) -> bool:
+    return client.get_graph(graph).state in ("beginning", "checking")
+
+
+def _references(namespace: NamespaceDefinition) -> Iterator[tuple[Location, Location]]:
+    """Yield the collections that foreign keys and graphs refer to, each with what refers to it."""
+    for name, collection in namespace.collections.items():
+        for key in collection.foreign_keys:
+            yield ("collections", key.references or name), ("collections", name)
+    for name, graph in namespace.graphs.items():
+        members = [member for one in graph.edge_definitions for member in (one.collection, *one.from_, *one.to)]
+        yield from ((("collections", member), ("graphs", name)) for member in (*members, *graph.orphan_collections))
 
 
 def await_earlier_runs(client: ThemisClient, label: str, report: Report) -> None:
@@ -105,21 +157,21 @@ def await_earlier_runs(client: ThemisClient, label: str, report: Report) -> None
             staged_change.wait_for_end(client, change, report)
 
 
-def _follow(client: ThemisClient, change: SchemaChange, report: Report) -> None:
+def _follow(client: ThemisClient, change: SchemaChange, report: Report, unchanged: str = _UNCHANGED) -> None:
     """Wait for the end of a change. Raises SchemaError unless it is done, and all documents conform."""
     change = staged_change.wait_for_end(client, change, report)
     if change.violations:
         found = "\n".join(map(_describe, change.violations))
-        outcome = "The rest is applied." if change.state == "done" else "Nothing was changed."
+        outcome = "The rest is applied." if change.state == "done" else unchanged
         remedy = "Correct the documents or the file, and run the command again."
         raise SchemaError(f"{found}\n{outcome} {remedy}", _location_of(change.violations[0]))
     if change.state != "done":
         reason = f"has failed: {change.error}" if change.error else "was canceled"
-        raise SchemaError(f"the job {change.change_id} {reason}\nNothing was changed.")
+        raise SchemaError(f"the job {change.change_id} {reason}\n{unchanged}")
 
 
 @contextmanager
-def _canceling(client: ThemisClient, label: str, report: Report) -> Generator[None]:
+def _canceling(client: ThemisClient, label: str, report: Report, unchanged: str = _UNCHANGED) -> Generator[None]:
     """Cancel a change on an interrupt, by its label: the response with its id may not have come."""
     try:
         yield
@@ -128,7 +180,7 @@ def _canceling(client: ThemisClient, label: str, report: Report) -> Generator[No
             if change.state == "finishing" or staged_change.cancel(client, change).state == "done":
                 report(f"It is too late to cancel: the job {change.change_id} has published the change.")
             else:
-                report("Canceled. Nothing was changed.")
+                report(f"Canceled. {unchanged}")
         raise
 
 

@@ -1,8 +1,6 @@
-"""Runs the steps of a schema change."""
+"""Adds definitions to a namespace step by step. Unlike a staged change, that accepts documents which violate them."""
 
 from __future__ import annotations
-
-from collections.abc import Iterable
 
 import msgspec
 from msgspec.structs import replace
@@ -11,38 +9,27 @@ from themis import ApiError, ThemisClient
 from themis_cli.schema.definitions import NamespaceDefinition, fetch_namespace
 from themis_cli.schema.errors import SchemaError, reason_of
 from themis_cli.schema.planner import plan_changes
-from themis_cli.schema.steps import Step
-from themis_cli.schema.validation import Report, wait_for_unique_indexes, wait_for_validation
+from themis_cli.schema.validation import wait_for_indexes
 
-__all__ = ["apply_definition", "run_steps"]
+__all__ = ["apply_definition"]
 
 
-def run_steps(client: ThemisClient, steps: Iterable[Step], report: Report) -> None:
-    """Report and run each step. Raises SchemaError, caused by the server's error, at the first that fails."""
+def apply_definition(client: ThemisClient, wanted: NamespaceDefinition) -> None:
+    """Add definitions, keep whatever they do not mention, and wait for their unique indexes.
+
+    Raises SchemaError, which the server's error causes if there is one.
+    """
+    current = fetch_namespace(client, wanted.collections)
+    steps = plan_changes(current and _mentioned(current, wanted), wanted)
+    if drops := [step.summary for step in steps if step.is_drop]:
+        raise SchemaError(f"the namespace has conflicting definitions; use another, or first {' and '.join(drops)}")
     for step in steps:
-        report(str(step))
         try:
             step.run(client)
         except ApiError as error:
             raise SchemaError(f"cannot {step.summary}: {reason_of(error)}", step.location or step.target) from error
-
-
-def apply_definition(
-    client: ThemisClient, wanted: NamespaceDefinition, report: Report, *, validate: bool = True
-) -> None:
-    """Add definitions to the client's namespace, and keep whatever they do not mention. Raises SchemaError.
-
-    Without `validate`, only unique indexes are waited for, and existing documents may violate a schema.
-    """
-    current = fetch_namespace(client, wanted.collections)
-    steps = plan_changes(current and _mentioned(current, wanted), wanted).steps
-    if drops := [step.summary for step in steps if step.is_drop]:
-        raise SchemaError(f"the namespace has conflicting definitions; use another, or first {' and '.join(drops)}")
-    run_steps(client, steps, report)
-    if validate:
-        wait_for_validation(client, wanted, report)
-    else:
-        wait_for_unique_indexes(client, wanted, report)
+    unique = [(name, index.name) for name, one in wanted.collections.items() for index in one.indexes if index.unique]
+    wait_for_indexes(client, unique, lambda _: None)
 
 
 def _mentioned(current: NamespaceDefinition, wanted: NamespaceDefinition) -> NamespaceDefinition:

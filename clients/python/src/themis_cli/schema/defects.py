@@ -13,7 +13,7 @@ from themis_cli.schema.definitions import CollectionDefinition, NamespaceDefinit
 from themis_cli.schema.errors import Location
 from themis_cli.schema.steps import Step
 
-__all__ = ["Defect", "Defects", "find_defects", "has_effect"]
+__all__ = ["Defect", "Defects", "find_defects"]
 
 _EXAMPLES_MAX: Final = 3
 _KEY_INDEX: Final = "_primary_key"
@@ -47,7 +47,7 @@ def find_defects(client: ThemisClient, current: NamespaceDefinition, wanted: Nam
             reason = f": {index.error.detail}" if index.error else ""
             defects.found.append(Defect(f"failed: the index {index.name} of {name}{reason}", target))
             if index.name not in declared:
-                defects.drops.append(steps.drop_index(name, index.name, is_drop=has_effect(index)))
+                defects.drops.append(steps.drop_index(name, index.name, is_drop=_has_effect(index)))
         if current.collections[name].schema is not None:
             defects.found.extend(_of(client.get_schema(name), f"the schema of {name}", ("collections", name, "schema")))
     for name in [name for name in wanted.graphs if name in current.graphs and current.graphs[name].integrity]:
@@ -64,7 +64,7 @@ def _indexes(client: ThemisClient, name: str, wanted: CollectionDefinition) -> l
     return found
 
 
-def has_effect(failed: Index) -> bool:
+def _has_effect(failed: Index) -> bool:
     """Whether a failed index is still in use, unlike a unique index that was never built."""
     return not failed.unique or failed.progress == 1
 

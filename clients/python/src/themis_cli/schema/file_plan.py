@@ -9,7 +9,7 @@ from typing import TypeVar
 import msgspec
 from msgspec.structs import replace
 
-from themis import BadRequest, NotFound, ThemisClient
+from themis import BadRequest, ThemisClient
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
 from themis.calls import call_operation
 from themis_cli.schema.atomic import AtomicChange, await_earlier_runs, label_of
@@ -24,8 +24,7 @@ from themis_cli.schema.definitions import (
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.planner import plan_changes
-from themis_cli.schema.stepwise import apply_stepwise
-from themis_cli.schema.validation import Report, wait_for_validation
+from themis_cli.schema.validation import Report, wait_for_indexes
 
 __all__ = ["FilePlan", "apply_file"]
 
@@ -53,10 +52,9 @@ class FilePlan:
             self._current, self._wanted = current or NamespaceDefinition({}), wanted
             _check_foreign_keys(wanted)
             _check_graphs(self._current, wanted)
-            self._plan = plan_changes(current, wanted)
+            steps = plan_changes(current, wanted)
             self.defects, drops = find_defects(client, self._current, self._declared)
-            self._plan.cleanup.extend(drops)
-        self.steps = self._plan.steps
+        self.steps = steps + drops
 
     def _unmentioned(self, section: str, entries: dict[str, _T]) -> dict[str, _T]:
         return {name: entry for name, entry in entries.items() if (section, name) not in self._file.mentioned}
@@ -71,16 +69,15 @@ class FilePlan:
             if not targets:
                 return
             change = AtomicChange(self._current, self._wanted, targets)
-            if not change.run(self._client, _label(self._file), map(str, self.steps), report):
-                apply_stepwise(self._client, self._current, self._declared, self._plan, report)
-                return
+            change.run(self._client, _label(self._file), map(str, self.steps), report)
             # Vector and full-text indexes are built after the publication, and a node may be unable to.
-            searched = {
-                name: CollectionDefinition(one.model, indexes=one.indexes)
+            searched = [
+                (name, index.name)
                 for name, one in self._declared.collections.items()
-                if name in change.collections and any(index.type in ("vector", "fulltext") for index in one.indexes)
-            }
-            wait_for_validation(self._client, NamespaceDefinition(searched), report)
+                for index in one.indexes
+                if name in change.collections and index.type in ("vector", "fulltext")
+            ]
+            wait_for_indexes(self._client, searched, report)
 
 
 def apply_file(client: ThemisClient, file: SchemaFile, report: Report, *, is_partial: bool, allow_drop: bool) -> None:
@@ -132,10 +129,6 @@ def _check(client: ThemisClient, operation: str, body: msgspec.Struct, result: t
         ):
             pointer[1] = body.foreign_keys[int(pointer[1])].name
         raise SchemaError(error.detail, (*at, *pointer)) from error
-    except NotFound as error:
-        if error.code != "route_not_found":
-            raise
-        raise SchemaError("the server cannot check schema files; upgrade all nodes to release 0.6") from error
 
 
 def _check_foreign_keys(wanted: NamespaceDefinition) -> None:

@@ -8,7 +8,6 @@ other constraints stay in force throughout.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -24,30 +23,14 @@ from themis_cli.schema.definitions import (
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.steps import Step
 
-__all__ = ["Plan", "plan_changes"]
+__all__ = ["plan_changes"]
 
 
-class Plan(NamedTuple):
-    """The steps of a change.
-
-    Attributes:
-        cleanup: The drops that nothing waits for. They run only once the changes are built and validated.
-    """
-
-    changes: list[Step]
-    cleanup: list[Step]
-
-    @property
-    def steps(self) -> list[Step]:
-        """All steps, in order."""
-        return [*self.changes, *self.cleanup]
-
-
-def plan_changes(current: NamespaceDefinition | None, wanted: NamespaceDefinition) -> Plan:
+def plan_changes(current: NamespaceDefinition | None, wanted: NamespaceDefinition) -> list[Step]:
     """Plan the change of a namespace, which is None if it does not exist. Raises SchemaError if a model differs."""
     planner = _Planner(current or NamespaceDefinition({}), wanted)
     first = [steps.create_namespace()] if current is None else []
-    return Plan([*first, *planner.changes()], list(planner.cleanup()))
+    return [*first, *planner.changes(), *planner.cleanup()]
 
 
 class _Planner:

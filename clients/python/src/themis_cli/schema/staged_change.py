@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Callable, Sequence
+from typing import Final, TypeVar
 
 import msgspec
+from tenacity import Retrying, retry_if_result
 
-from themis import ApiError, ErrorCode, NamespaceNotFound, NotFound, ThemisClient, Unavailable
+from themis import ApiError, ErrorCode, NamespaceNotFound, NotFound, ThemisClient, TooLarge
 from themis._generated.models import CollectionChange, CollectionSchemaChange, GraphCreate, IndexCreate, SchemaChange
 from themis_cli.schema.definitions import CollectionDefinition, GraphDefinition
 from themis_cli.schema.validation import Report
@@ -18,6 +19,7 @@ __all__ = [
     "collection_to_load",
     "commit",
     "graph_to_create",
+    "in_parts",
     "start",
     "unfinished",
     "wait_for_end",
@@ -26,8 +28,10 @@ __all__ = [
 _ENDED: Final = ("done", "failed", "canceled")
 _TIMEOUT_S: Final = 120.0
 _WAIT_MS: Final = 5000
-_UPGRADING: Final = "when all nodes have release"
 _PHASES: Final = {"building": "building indexes", "finishing": "published, finishing"}
+_UNTIL_ENDED: Final = retry_if_result(lambda change: change.state not in _ENDED)
+
+_T = TypeVar("_T")
 
 
 def collection_to_define(name: str, definition: CollectionDefinition) -> CollectionChange:
@@ -55,10 +59,8 @@ def unfinished(client: ThemisClient, label: str | None = None) -> list[SchemaCha
     """Return the changes that have not ended: all, or those with a label."""
     try:
         changes = client.list_schema_changes()
-    except ApiError as error:
-        if isinstance(error, NamespaceNotFound) or _is_unsupported(error):
-            return []
-        raise
+    except NamespaceNotFound:
+        return []
     return [change for change in changes if label in (None, change.label) and change.state not in _ENDED]
 
 
@@ -70,21 +72,27 @@ def start(
     *,
     drop_graphs: Sequence[str] = (),
     lenient: bool = False,
-) -> SchemaChange | None:
-    """Start a change. Returns None if a node has a release before 0.7."""
+) -> SchemaChange:
+    """Start a change. Raises TooLarge if it has too many definitions."""
+    return client.start_schema_change(
+        collections=list(collections),
+        graphs=list(graphs),
+        drop_graphs=list(drop_graphs),
+        label=label,
+        lenient=lenient,
+        timeout=_TIMEOUT_S,
+    )
+
+
+def in_parts(items: Sequence[_T], change: Callable[[Sequence[_T]], None]) -> None:
+    """Make one change of all items, or else several in their order. Raises TooLarge if a single item is."""
     try:
-        return client.start_schema_change(
-            collections=list(collections),
-            graphs=list(graphs),
-            drop_graphs=list(drop_graphs),
-            label=label,
-            lenient=lenient,
-            timeout=_TIMEOUT_S,
-        )
-    except ApiError as error:
-        if _is_unsupported(error):
-            return None
-        raise
+        change(items)
+    except TooLarge:
+        if not (half := len(items) // 2):
+            raise
+        in_parts(items[:half], change)
+        in_parts(items[half:], change)
 
 
 def commit(
@@ -103,9 +111,14 @@ def commit(
 
 def wait_for_end(client: ThemisClient, change: SchemaChange, report: Report = lambda _: None) -> SchemaChange:
     """Return a change once it has ended. Every few seconds until then, `report` gets its progress."""
-    while (change := client.get_schema_change(change.change_id, max_wait_ms=_WAIT_MS)).state not in _ENDED:
-        report(_progress(client, change))
-    return change
+
+    def poll() -> SchemaChange:
+        found = client.get_schema_change(change.change_id, max_wait_ms=_WAIT_MS)
+        if found.state not in _ENDED:
+            report(_progress(client, found))
+        return found
+
+    return Retrying(retry=_UNTIL_ENDED)(poll)
 
 
 def _progress(client: ThemisClient, change: SchemaChange) -> str:
@@ -123,15 +136,13 @@ def _progress(client: ThemisClient, change: SchemaChange) -> str:
 
 def cancel(client: ThemisClient, change: SchemaChange) -> SchemaChange:
     """Cancel a change, and return it once it has ended. It is `done` if that came too late."""
-    while change.state not in _ENDED:
+
+    def attempt() -> SchemaChange:
         try:
             client.cancel_job(change.change_id)
         except ApiError as error:  # its job is not listed yet, or cannot be canceled any more
             if not isinstance(error, NotFound) and error.code != ErrorCode.JOB_CONFLICT:
                 raise
-        change = client.get_schema_change(change.change_id, max_wait_ms=_WAIT_MS // 5)
-    return change
+        return client.get_schema_change(change.change_id, max_wait_ms=_WAIT_MS // 5)
 
-
-def _is_unsupported(error: ApiError) -> bool:
-    return error.code == ErrorCode.ROUTE_NOT_FOUND or (isinstance(error, Unavailable) and _UPGRADING in error.detail)
+    return change if change.state in _ENDED else Retrying(retry=_UNTIL_ENDED)(attempt)
