@@ -43,7 +43,7 @@ not_modified: |
   `getEntity(..., { ifNoneMatch: version })` is `NOT_MODIFIED` when nothing changed.
 batch_get: |
   `batchGet` returns an iterable of documents, with null for missing ones.
-transaction: "`client.transaction()` is one attempt, whose `commit()` rejects with `TransactionConflictError`."
+transaction: "`client.transaction()` is one attempt, whose `commit()` rejects with `TransactionConflictError`; `rollback()` ends it without writing."
 bounded: '`{ consistency: "bounded", maxLagMs: 500 }`'
 eventual: '`{ consistency: "eventual" }`'
 places: "`datacenter` (and `rack`)"

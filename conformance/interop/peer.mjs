@@ -1,7 +1,7 @@
 // Writes and reads native values with themis-js; conftest.py describes the protocol.
 
 import { createInterface } from "node:readline";
-import { connect, ThemisClient } from "../../clients/javascript/dist/esm/index.js";
+import { connect } from "../../clients/javascript/dist/esm/index.js";
 import { executeOnType } from "./type_matrix.mjs";
 
 /** Has the interface by which the SDK recognizes decimal.js and its like, and keeps trailing zeros. */
@@ -49,14 +49,7 @@ function describe({ at, amount, ratio, count, blob, id, text, children }) {
   };
 }
 
-const db = new ThemisClient({
-  endpoints: [process.argv[2]],
-  datetimes: "milliseconds",
-  decimals: "number",
-  bytes: "base64",
-  integers: "bigint",
-  parseDecimal: (text) => new Decimal(text),
-});
+const db = connect(process.argv[2], { parseDecimal: (text) => new Decimal(text) });
 const samples = db.collection("samples");
 
 async function execute({ op, key, sample, query }) {

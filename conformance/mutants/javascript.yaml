@@ -211,9 +211,9 @@
   - scenarios/secrets/a-token-is-in-no-message[closed]
 
 - name: integers-rounded
-  about: Integers beyond 2^53-1 are rounded although bigint was requested.
+  about: Integers beyond 2^53-1 are rounded.
   file: exact_json_reader.ts
-  find: "return Number.isSafeInteger(value) || !this.#usesBigInt ? value : BigInt(token);"
+  find: "return Number.isSafeInteger(value) ? value : BigInt(token);"
   replace: "return value;"
   cases:
   - protocol/documents/get-reads-integers-exactly[int64-max]

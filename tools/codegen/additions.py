@@ -85,13 +85,6 @@ def emit_python_additions(additions: Additions) -> str:
     return format_python(text, "additions.py")
 
 
-def emit_typescript_additions(additions: Additions) -> str:
-    """Return additions.ts."""
-    entries = "".join(f'  "{release}": [\n{_lines(names, 4)},\n  ],\n' for release, names in additions.items())
-    declaration = "export const ADDITIONS: Readonly<Record<string, readonly string[]>>"
-    return f"// {_NOTICE}\n\n/** {_ABOUT}. */\n{declaration} = {{\n{entries}}};\n"
-
-
 def emit_java_additions(additions: Additions) -> str:
     """Return Additions.java."""
     entries = ",\n".join(

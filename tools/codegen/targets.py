@@ -10,7 +10,6 @@ from typing import Any, Final
 from tools.codegen.additions import (
     emit_java_additions,
     emit_python_additions,
-    emit_typescript_additions,
     find_additions,
 )
 from tools.codegen.bundle import bundle
@@ -35,7 +34,7 @@ from tools.codegen.released import released_documents, released_members
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
-from tools.codegen.typescript_methods import emit_typescript_admin, emit_typescript_methods
+from tools.codegen.typescript_methods import emit_typescript_methods
 from tools.codegen.typescript_models import emit_typescript_models
 from tools.codegen.typescript_operations import emit_typescript_operations
 from tools.codegen.typescript_shapes import emit_typescript_shapes
@@ -112,7 +111,6 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_TYPESCRIPT}/operations.ts"] = emit_typescript_operations(api)
     files[f"{_TYPESCRIPT}/errors.ts"] = emit_typescript_errors(api)
     files[f"{_TYPESCRIPT}/shapes.ts"] = emit_typescript_shapes(api)
-    files[f"{_TYPESCRIPT}/admin.ts"] = emit_typescript_admin(api)
     files[f"{_TYPESCRIPT}/methods.ts"] = emit_typescript_methods(api)
     for name, text in emit_java_models(api, released_members(SPEC / "released")).items():
         files[f"{_JAVA}/{name}"] = text
@@ -121,7 +119,6 @@ def generate(spec: Spec) -> dict[str, str]:
     files |= emit_java_client(api, ROOT)
     additions = find_additions(released_documents(SPEC / "released"), spec.document)
     files[f"{_PYTHON_SDK}/_generated/additions.py"] = emit_python_additions(additions)
-    files[f"{_TYPESCRIPT}/additions.ts"] = emit_typescript_additions(additions)
     files[f"{_JAVA}/Additions.java"] = emit_java_additions(additions)
     files["docs/reference/errors.md"] = emit_errors_page(api)
     files["docs/reference/http-api.md"] = emit_http_page(api)

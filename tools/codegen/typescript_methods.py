@@ -1,7 +1,8 @@
 """Emits `methods.ts`: a typed, documented method for each operation that has no hand-written one.
 
 Path parameters are positional; all others go into a camelCase options object, beside `timeout` and `signal`. The
-SDK's `calls.ts` sends the request. `admin.ts` offers the administrative methods as `db.admin`.
+SDK's `calls.ts` sends the request. `db.admin` and `ThemisClient` inherit the methods that they share; those of the
+cluster's administration have the prefix `admin` only in the client.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from tools.codegen.typescript_models import type_text
 from tools.codegen.typescript_shapes import records_of
 from tools.codegen.typescript_text import camel, doc, exports, header, imports, text_literal
 
-__all__ = ["emit_typescript_admin", "emit_typescript_methods"]
+__all__ = ["emit_typescript_methods"]
 
 # Body fields that are positional, because they were released that way or nearly every call sets them.
 _ARGUMENTS: Final = frozenset(
@@ -65,7 +66,6 @@ _LINE_LENGTH: Final = 120
 _CALLS: Final = ("invoke", "invokePaged", "namespaceOf", "withoutSecrets")
 _OPTIONS: Final = ("type CallOptions", "type NamespaceOption", "type ReadOptions", "type WriteOptions")
 _VALIDATORS: Final = (
-    "bindOptions",
     "checkChoice",
     "checkJsonSchema",
     "checkName",
@@ -74,51 +74,9 @@ _VALIDATORS: Final = (
     "ifDefined",
 )
 _OPTION_NAMES: Final = {"CallOptions": "CALL_OPTIONS", "ReadOptions": "READ_OPTIONS", "WriteOptions": "WRITE_OPTIONS"}
-_CLASS: Final = """/** The client methods that map to a single API operation. */
-export abstract class OperationMethods {
-  readonly #core: ClientCore;
-
-  /** @internal */
-  constructor(core: ClientCore) {
-    this.#core = core;
-  }
-"""
-_HANDLE: Final = """/** The collection handle methods that map to a single API operation. */
-export abstract class HandleOperations {
-  /** The client that created this handle. */
-  abstract readonly client: OperationMethods;
-  /** The collection's name. */
-  abstract readonly name: string;
-  /** The collection's namespace. */
-  abstract readonly namespace: string;
-"""
-_ADMIN: Final = """/** The administration of a database: `db.admin`. */
-export class Admin {
-  readonly #client: OperationMethods;
-
-  /** @internal */
-  constructor(client: OperationMethods) {
-    this.#client = client;
-  }
-"""
 _NOT_ADMINISTRATIVE: Final = re.compile(
     r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"
 )
-
-
-def emit_typescript_admin(api: Api) -> str:
-    """Return the text of `admin.ts`."""
-    methods = [_Method(api, method) for method in read_methods(api) if not _NOT_ADMINISTRATIVE.fullmatch(method.name)]
-    text = f"{_ADMIN}\n" + "\n\n".join(method.admin_text() for method in methods) + "\n}"
-    code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
-    options = [f"type {method.options_name()}" for method in methods if method.members]
-    models = [f"type {alias.name}" for alias in api.aliases] + [f"type {struct.name}" for struct in api.structs]
-    sources = [
-        imports("../options.js", _OPTIONS, used_in=code),
-        imports("./methods.js", ["type OperationMethods", *options]),
-        imports("./models.js", [model for model in models if model not in options], used_in=code),
-    ]
-    return "\n\n".join([header("The methods of `Database.admin`."), "\n".join(sources), text]) + "\n"
 
 
 def emit_typescript_methods(api: Api) -> str:
@@ -126,10 +84,7 @@ def emit_typescript_methods(api: Api) -> str:
     methods = [_Method(api, method) for method in read_methods(api)]
     requests = [_Request(api, operation) for operation in api.operations if operation.operation_id in _HAND_WRITTEN]
     options = [method.options() for method in methods if method.members]
-    text = "\n\n".join([*options, *(request.text() for request in requests), _CLASS])
-    text += "\n" + "\n\n".join(method.text() for method in methods) + "\n}"
-    if of_handles := [method.handle_text() for method in methods if method.method.collection is not None]:
-        text += f"\n\n{_HANDLE}\n" + "\n\n".join(of_handles) + "\n}"
+    text = "\n\n".join([*options, *(request.text() for request in requests), *_classes(methods)])
     wrappers = [camel(method.method.wrapper) for method in methods if method.method.wrapper is not None]
     wrappers += [camel(one.derived[0]) for method in methods for one in method.method.arguments if one.derived]
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
@@ -138,7 +93,7 @@ def emit_typescript_methods(api: Api) -> str:
     models += [f"type {struct.name}" for struct in api.structs if f"interface {struct.name} " not in code]
     kinds = [kind for method in (*methods, *(request.method for request in requests)) for kind in method.types()]
     parts = [
-        header("The methods of `ThemisClient` that map to a single API operation."),
+        header("The methods that map to a single API operation."),
         "\n".join(
             [
                 imports("../calls.js", _CALLS, used_in=code),
@@ -156,6 +111,31 @@ def emit_typescript_methods(api: Api) -> str:
         text,
     ]
     return "\n\n".join(parts) + "\n"
+
+
+def _classes(methods: Sequence[_Method]) -> list[str]:
+    """The classes of `db.admin` and of the client, and their base."""
+    prefixed = [each for each in methods if each.method.name.startswith("admin_")]
+    for_data = [each for each in methods if _NOT_ADMINISTRATIVE.fullmatch(each.method.name)]
+    shared = [each.text() for each in methods if each not in prefixed and each not in for_data]
+    return [
+        _class("AdministrativeMethods", "The methods that `db.admin` and `ThemisClient` share.", shared),
+        _class("Admin", "The administration of a database: `db.admin`.", [each.admin_text() for each in prefixed]),
+        _class(
+            "OperationMethods",
+            "The client methods that map to a single API operation.",
+            [each.text() for each in (*for_data, *prefixed)],
+        ),
+    ]
+
+
+def _class(name: str, about: str, methods: Sequence[str]) -> str:
+    is_base = name == "AdministrativeMethods"
+    head = f"abstract class {name}" if is_base else f"class {name} extends AdministrativeMethods"
+    call = "" if is_base else "    super(core);\n"
+    constructor = f"  /** @internal */\n  constructor(core: ClientCore) {{\n{call}    this.#core = core;\n  }}"
+    members = "\n\n".join(["  readonly #core: ClientCore;", constructor, *methods])
+    return f"{doc(about)}\nexport {head} {{\n{members}\n}}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,27 +192,9 @@ class _Method:
             return line if names else shared
         return "[\n" + "".join(f"{indent}  {item},\n" for item in items) + f"{indent}]"
 
-    def handle_text(self) -> str:
-        """The handle method, which delegates to the client with its collection and namespace."""
-        collection = self.method.collection
-        others = tuple(each for each in self.method.arguments if each is not collection)
-        own = _Method(self.api, replace(self.method, arguments=others))
-        given = {"namespace": "this.namespace"}
-        given |= {camel(each.name): "this.name" for each in self.members if each is collection}
-        omitted = " | ".join(map(text_literal, given))
-        options = f"Omit<{self.options_name()}, {omitted}>" if self.members else self._common()[0]
-        passed = ["this.name" if each is collection else camel(each.name) for each in self.arguments]
-        passed.append(f"bindOptions(options, {{ {', '.join(f'{name}: {value}' for name, value in given.items())} }})")
-        call = f"    return this.client.{camel(self.method.name)}({', '.join(passed)});"
-        return f"{own._doc_comment()}\n{own._head(self.method.handle_name, options)}\n{call}\n  }}"
-
     def admin_text(self) -> str:
-        """The method of `Admin`, which delegates to the client."""
-        options = self.options_name() if self.members else " & ".join(self._common())
-        passed = ", ".join([*(camel(each.name) for each in self.arguments), "options"])
-        about = re.sub(r"`admin([A-Z])", lambda name: f"`{name[1].lower()}", self._doc_comment())
-        head = self._head(self.method.name.removeprefix("admin_"), options)
-        return f"{about}\n{head}\n    return this.#client.{camel(self.method.name)}({passed});\n  }}"
+        """The method as `db.admin` has it: without the prefix `admin`, also where its documentation names others."""
+        return re.sub(r"(`|async )admin([A-Z])", lambda name: name[1] + name[2].lower(), self.text())
 
     def _head(self, name: str, options: str) -> str:
         default = "" if any(each.required for each in self.members) else " = {}"

@@ -6,6 +6,7 @@ distinct, as they are on the wire.
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 
 from tools.codegen.ir import Alias, Anything, Api, Array, Field, FreeMap, Named, Pair, Scalar, Struct, Type
@@ -14,6 +15,8 @@ from tools.codegen.typescript_text import check_names, doc, header, member_name,
 __all__ = ["emit_typescript_models", "enumeration", "type_text"]
 
 _NARROWEST = 80
+# Servers accept this value from deployed SDKs. This one refuses it.
+_WIRE_ONLY = {"ArrayMatching": "checked"}
 _SCALARS = {"string": "string", "integer": "number", "number": "number", "boolean": "boolean", "datetime": "string"}
 
 
@@ -52,9 +55,11 @@ class _Emitter:
 
     def alias(self, alias: Alias) -> str:
         if isinstance(alias.type, Scalar) and alias.type.constraints.enum:
-            values = [member_name(value, alias.name) for value in alias.type.constraints.enum]
+            hidden = _WIRE_ONLY.get(alias.name)
+            values = [member_name(value, alias.name) for value in alias.type.constraints.enum if value != hidden]
             members = [(value.upper(), value, doc(f"`{value}`.", "  ")) for value in values]
-            return enumeration(alias.name, alias.description, members)
+            about = re.sub(rf"\s+`{hidden}` is [^.]*\.", "", alias.description) if hidden else alias.description
+            return enumeration(alias.name, about, members)
         return f"{doc(alias.description)}\nexport type {alias.name} = {self.type(alias.type, is_request=True)};"
 
     def struct(self, struct: Struct) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from typing import Any
 
@@ -90,6 +91,16 @@ def test_a_list_that_a_method_returns_is_the_callers_own() -> None:
     assert "options: PaintWallOptions): Promise<(readonly [number, number])[]> {\n" in text
     assert "    const response = await invoke(" in text
     assert "    return [...response.spots];\n" in text
+
+
+def test_a_method_with_the_prefix_admin_loses_it_in_db_admin() -> None:
+    text = emit_typescript_methods(walls(sdk_method="admin_paint_wall"))
+    shared, admin, client = (part.split("\n}", 1)[0] for part in text.split(" class ")[1:])
+    assert [re.findall(r"async (\w+)", part) for part in (shared, admin, client)] == [
+        ["lookAtWall"],
+        ["paintWall"],
+        ["adminPaintWall"],
+    ]
 
 
 def test_secrets_of_an_answer_are_not_shown() -> None:

@@ -5,7 +5,7 @@ import { decodeJson, encodeDocument } from "themis-js/json";
 export type JsonObject = Record<string, unknown>;
 
 export function parse(text: string): unknown {
-  return decodeJson(text, "bigint");
+  return decodeJson(text);
 }
 
 export function stringify(value: unknown): string {

@@ -28,8 +28,9 @@ export type KeyResolver = (key: DocumentKey) => Address;
 /** A key within a collection: a name, a UUID, an id, a URN or a primary key value. An integer means its digits. */
 export type DocumentKey = string | number | bigint | Urn;
 
-/** A reference to a collection. An undefined model is looked up. */
+/** A reference to a collection. */
 export interface CollectionRef {
+  /** The model with which its first write creates it. By default that depends on the write. */
   readonly model: Model | undefined;
   readonly namespace: string;
   readonly name: string;

@@ -19,7 +19,6 @@ const NODE_ERROR_CODES: ReadonlySet<string> = new Set([
   "lag_exceeded",
   "session_not_reached",
 ]);
-const DEFAULT_HEAD_CODE = "session_not_reached";
 const REPLICA_LAG_CODES: ReadonlySet<string> = new Set(["lag_exceeded", "session_not_reached"]);
 // These errors suggest that the cached leaders are stale.
 const LEADER_CHANGE_CODES: ReadonlySet<string> = new Set([
@@ -55,18 +54,10 @@ export class CallState {
   }
 }
 
-/** Makes a query that writes repeatable, if the client retries those. */
-export function withQueryRetries({ options, router }: ClientCore, call: Call): Call {
-  const isWanted =
-    call.once === true && options.retriesWriteQueries === true && "Idempotency-Key" in (call.headers ?? {});
-  // Release 0.3, whose token table has no ID, ignores the key.
-  return isWanted && router.view?.tableId !== undefined ? { ...call, once: false, repeatable: true } : call;
-}
-
 /** How long an attempt waits for a node that responds to no probe; undefined if its node is not probed. */
 export function silenceMsOf({ options, router }: ClientCore, call: Call, { limiter }: CallState): number | undefined {
   const silenceMs = Math.max(options.retry.attemptTimeoutMs, SILENCE_MS_MIN);
-  const mayRerun = options.rerunsReads === true && call.operation.operationId === "queryNext";
+  const mayRerun = call.operation.operationId === "queryNext";
   const mayFailOver =
     call.query !== undefined &&
     call.repeatable !== false &&
@@ -153,10 +144,7 @@ export function applyResponseHeaders(
  *
  * @returns Whether another node can be tried immediately, ignoring Retry-After.
  */
-export function applyErrorHints(core: ClientCore, call: Call, state: CallState, error: ApiError): boolean {
-  // Older servers send no error code in response to HEAD.
-  const lacksCode = error.status === 503 && call.operation.method === "HEAD" && error.code === "";
-  const code = lacksCode ? DEFAULT_HEAD_CODE : error.code;
+export function applyErrorHints(core: ClientCore, state: CallState, { code }: ApiError): boolean {
   // A single node has no other leader to discover.
   if (LEADER_CHANGE_CODES.has(code) && core.router.isCluster) {
     core.topology.requestRefresh();

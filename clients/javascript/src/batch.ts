@@ -40,10 +40,9 @@ import {
 } from "./errors.js";
 import { STRONG } from "./consistency.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
-import { encodeDocument } from "./json.js";
 import type { BatchPutOptions, ReadOptions, WriteOptions } from "./options.js";
 import { RetryLimiter } from "./retry_limiter.js";
-import { keyText, withKey, withoutOwnKey } from "./system_attributes.js";
+import { encodeEntity, keyText, withKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
@@ -177,7 +176,7 @@ export async function batchGet(
         return {
           urn,
           version,
-          doc: withKey(doc, name ?? urn.uuid, version, urn),
+          doc: withKey(doc, name ?? urn.uuid, version),
           name,
           role: null,
           lagMs: null,
@@ -200,11 +199,7 @@ export async function batchPut(
   options: BatchPutOptions,
 ): Promise<BatchResult<WriteResult>> {
   return write(core, OPERATIONS.batchPut, resolverFor, putEntries(items), options, (address, { document, ifMatch }) =>
-    putItem({
-      address,
-      json: encodeDocument(withoutOwnKey(document, address, core.options.fetchedKeys), core.options.formats),
-      ifMatch,
-    }),
+    putItem({ address, json: encodeEntity(document, address), ifMatch }),
   );
 }
 

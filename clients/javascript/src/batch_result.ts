@@ -24,7 +24,7 @@ export class BatchFailure {
   }
 }
 
-/** The result of `putMany`. */
+/** What a `putMany` has written. */
 export class PutManyResult {
   /** The number of documents written. */
   readonly written: number;

@@ -7,9 +7,9 @@
 
 import { type Operation, type OperationId, OPERATIONS } from "./_generated/operations.js";
 import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
-import { encodeFilter, matchingToSend } from "./filters.js";
+import { arrayMatchingOf, encodeFilter } from "./filters.js";
 import { type ReadConsistency, STRONG } from "./consistency.js";
-import { ApiError, ConfigurationError, EncodingError } from "./errors.js";
+import { EncodingError } from "./errors.js";
 import type { DecimalDecoding } from "./exact_json_reader.js";
 import { newIdempotencyKey } from "./ids.js";
 import { decodeJson, decodeUtf8, encodeStrict } from "./json.js";
@@ -67,7 +67,7 @@ export async function invokeRaw(
   const operation = OPERATIONS[operationId];
   const key = operation.isKeyed ? keyHeader(core, options.idempotencyKey) : {};
   const read = operation.isRead ? core.options.read.withOverrides(options) : STRONG;
-  const body = operationId === "vectorSearch" ? withEncodedFilter(core, parts.body) : parts.body;
+  const body = operationId === "vectorSearch" ? withEncodedFilter(parts.body) : parts.body;
   const namespace = operation.path.includes("{namespace}")
     ? (parts.path?.["namespace"] ?? namespaceOf(core, options.namespace))
     : body?.["namespace"];
@@ -76,7 +76,7 @@ export async function invokeRaw(
     target: targetOf(core, operation, parts, options, read),
     ...limitsOf(core, options),
     headers: body === undefined ? key : { ...key, "Content-Type": "application/json" },
-    body: body === undefined ? "" : encodeStrict(omitUndefined(body), core.options.formats),
+    body: body === undefined ? "" : encodeStrict(omitUndefined(body)),
     repeatable: operation.idempotent || "Idempotency-Key" in key,
     read,
     namespace: typeof namespace === "string" ? namespace : undefined,
@@ -84,23 +84,17 @@ export async function invokeRaw(
   });
 }
 
-function withEncodedFilter(core: ClientCore, body: RequestParts["body"]): RequestParts["body"] {
-  if (body?.["filter"] === undefined || body["filter"] === null) {
-    return body;
-  }
-  const filter = encodeFilter(body["filter"], core.options.formats);
-  return {
-    ...body,
-    filter,
-    array_matching: matchingToSend(body["array_matching"] ?? core.options.arrayMatching, filter),
-  };
+function withEncodedFilter(body: RequestParts["body"]): RequestParts["body"] {
+  const filter = body?.["filter"] ?? null;
+  const matching = arrayMatchingOf(body?.["array_matching"], filter !== null);
+  return filter === null ? body : { ...body, filter: encodeFilter(filter), array_matching: matching };
 }
 
-/** A search reads like a `find`: with the client's array matching and consistency, and for as long as a query. */
+/** A search reads like a `find`: with the client's consistency, and for as long as a query. */
 function invokeSearch(core: ClientCore, options: InvokeOptions, { body }: RequestParts): Promise<CallReply> {
   const { read, headers } = sessionRead(core, options);
   const parts = {
-    body: { ...withEncodedFilter(core, body), consistency: read.consistency, max_lag_ms: read.maxLagMs },
+    body: { ...withEncodedFilter(body), consistency: read.consistency, max_lag_ms: read.maxLagMs },
   };
   return invokeRaw(core, "search", options, parts, { query: "", headers, anyReplica: read.anyReplica });
 }
@@ -207,10 +201,9 @@ export function keyHeader(core: ClientCore, key: IdempotencyKey | undefined): Re
   return key === false ? {} : { "Idempotency-Key": checkIdempotencyKey(key) };
 }
 
-/** Applies the client's `parseDecimal`, if any, within these fields of a response; everywhere for null. */
-export function decimalsIn(core: ClientCore, within: readonly string[] | null): DecimalDecoding | undefined {
-  const parse = core.options.parseDecimal;
-  return parse && { parse, within };
+/** Applies the client's `parseDecimal` within these fields of a response; everywhere for null. */
+export function decimalsIn(core: ClientCore, within: readonly string[] | null): DecimalDecoding {
+  return { parse: core.options.parseDecimal, within };
 }
 
 /** Decodes a response body and validates its shape. */
@@ -223,12 +216,7 @@ export function decodeReply<T>(
 ): T {
   let value: unknown;
   try {
-    const { integers, formats, reportsRounding } = core.options;
-    const text = decodeUtf8(reply.response.body);
-    value = decodeJson(text, integers, decimals);
-    if (reportsRounding && (integers === "number" || decimals === undefined)) {
-      formats.recordRounding(text, integers === "number", decimals === undefined);
-    }
+    value = decodeJson(decodeUtf8(reply.response.body), decimals);
   } catch (error) {
     if (error instanceof EncodingError) {
       throw error;
@@ -240,11 +228,4 @@ export function decodeReply<T>(
     throw reply.malformed(`its body is not a valid ${what}`);
   }
   return value;
-}
-
-/** Replaces the 404 of a server that lacks an operation, which could be mistaken for a missing document. */
-export function withUpgradeHint(error: unknown, feature: string): unknown {
-  return error instanceof ApiError && error.code === "route_not_found"
-    ? new ConfigurationError(`${feature} needs ThemisDB 0.5 or later: upgrade every node`)
-    : error;
 }

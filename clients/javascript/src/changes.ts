@@ -10,11 +10,9 @@ import { invoke, limitsOf, namespaceOf } from "./calls.js";
 import type { ClientCore } from "./core.js";
 import type { Document } from "./entities.js";
 import { ApiError, ConfigurationError, TimeoutError, TransportError } from "./errors.js";
-import type { ArrayMatchingOption } from "./document_queries.js";
-import { encodeFilter, matchingToSend } from "./filters.js";
+import { type ArrayMatchingOption, arrayMatchingOf, encodeFilter } from "./filters.js";
 import { CALL_OPTIONS } from "./option_names.js";
 import type { CallOptions, NamespaceOption } from "./options.js";
-import { parseDocument, type Schema } from "./schema.js";
 import { withKey } from "./system_attributes.js";
 import { Urn } from "./urn.js";
 import { checkName, checkOptionNames } from "./validation.js";
@@ -70,7 +68,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
   readonly #collection: string;
   readonly #filters: Readonly<Record<string, string | undefined>>;
   readonly #follow: boolean;
-  readonly #type: Schema<T> | undefined;
+  readonly #decode: (document: Document) => unknown;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
   #buffer: ChangeRecord[] = [];
@@ -87,7 +85,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     core: ClientCore,
     collection: string | readonly string[],
     options: ChangeFeedOptions & NamespaceOption,
-    type?: Schema<T>,
+    decode: (document: Document) => unknown = (document) => document,
   ) {
     checkOptionNames(options, [
       ...CALL_OPTIONS,
@@ -119,16 +117,16 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       throw new ConfigurationError("a change feed needs at least one collection");
     }
     this.#collection = first;
-    const condition = filter === undefined ? undefined : encodeFilter(filter, core.options.formats);
+    const condition = filter === undefined ? undefined : encodeFilter(filter);
     this.#filters = {
       types: types?.join(","),
       key_prefix: keyPrefix,
       filter: condition?.text,
-      array_matching: matchingToSend(options.arrayMatching ?? core.options.arrayMatching, condition),
+      array_matching: arrayMatchingOf(options.arrayMatching, condition !== undefined),
       with: others.length > 0 ? others.join(",") : undefined,
     };
     this.#follow = follow;
-    this.#type = type;
+    this.#decode = decode;
     ({ timeoutMs: this.#timeoutMs, signal: this.#signal } = limitsOf(core, options));
     this.#acknowledged = this.#delivered = this.#fetched = since;
   }
@@ -231,7 +229,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       const batch = await (this.#isOpen && this.#follow
         ? longPolls.run(poll, this.#isCaughtUp, request.signal)
         : poll(false));
-      this.#add({ ...batch, changes: await Promise.all(batch.changes.map((record) => this.#parse(record))) });
+      this.#add({ ...batch, changes: batch.changes.map((record) => this.#parse(record)) });
     } catch (error) {
       if (!this.#hasEnded) {
         throw error;
@@ -242,12 +240,12 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     }
   }
 
-  async #parse(record: ChangeRecord): Promise<ChangeRecord> {
+  #parse(record: ChangeRecord): ChangeRecord {
     const parsed = { ...record };
     for (const image of ["document", "before"] as const) {
       if (record[image]) {
         const document = withKey(record[image], record.key, image === "document" ? record.version : 0);
-        parsed[image] = (await parseDocument(document, this.#type, record.urn)) as Document;
+        parsed[image] = this.#decode(document) as Document;
       }
     }
     return parsed;
@@ -276,18 +274,13 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     const options = { namespace: this.#namespace, signal };
     const [path, since] = [{ collection: this.#collection }, this.#fetched];
     const query = { ...this.#filters, wait_ms: waitMs > 0 ? waitMs : undefined };
-    let isInBody = since.length > URL_POSITION_MAX;
+    const isInBody = since.length > URL_POSITION_MAX;
+    const operationId = isInBody ? "pollChanges" : "readChanges";
+    const parts = isInBody ? { path, query, body: { since } } : { path, query: { since, ...query } };
     for (;;) {
-      const parts = isInBody ? { path, query, body: { since } } : { path, query: { since, ...query } };
       try {
-        const operationId = isInBody ? "pollChanges" : "readChanges";
         return await invoke(core, operationId, isChangeBatch, options, parts, { began, timeoutMs, changeFeed: true });
       } catch (error) {
-        if (isInBody && error instanceof ApiError && error.code === "method_not_allowed") {
-          // Release 0.4 takes positions only in the URL.
-          isInBody = false;
-          continue;
-        }
         if (!isTransient(error) || !this.#isOpen || core.runtime.clock() + RECONNECT_MS >= began + timeoutMs) {
           throw error;
         }

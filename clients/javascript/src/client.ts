@@ -1,20 +1,27 @@
-/** The client. */
+/** `ThemisClient`: flat calls that take a model and a collection, and a method for each operation of the API. */
 
-import type { Model } from "./_generated/models.js";
+import { OperationMethods, type QueryPointsOptions, type VectorSearchOptions } from "./_generated/methods.js";
+import type { Model, QueryPlan, SeriesFound, Topology, VectorMatch } from "./_generated/models.js";
 import { type Address, addressResolver, type DocumentKey, keyResolver, withAddress } from "./addresses.js";
 import * as batch from "./batch.js";
 import type { BatchGetResult, BatchResult } from "./batch_result.js";
 import { namespaceOf } from "./calls.js";
-import { CollectionHandle, type CollectionPlace } from "./collection.js";
+import { ChangeFeed, type ChangeFeedOptions } from "./changes.js";
+import * as cluster from "./cluster.js";
 import { ClientCore } from "./core.js";
+import { DatabaseTransaction } from "./database/database_transaction.js";
+import { DocumentCodec } from "./database/document_codec.js";
+import { DocumentCollection } from "./database/document_collection.js";
+import type { DocumentSchema, WithDefaults } from "./database/types.js";
 import * as entities from "./entities.js";
 import type { ChangeOptions, Document, Entity, GetEntityOptions, PutOptions, WriteResult } from "./entities.js";
 import { ConfigurationError } from "./errors.js";
+import { EntityIterator, type ListOptions, pageFetcher } from "./listing.js";
 import { PasswordLogin } from "./login.js";
 import {
   BATCH_WRITE_OPTIONS,
+  CALL_OPTIONS,
   CHANGE_OPTIONS,
-  COLLECTION_OPTIONS,
   GET_ENTITY_OPTIONS,
   GET_OPTIONS,
   PUT_OPTIONS,
@@ -30,25 +37,41 @@ import {
 } from "./options.js";
 import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
 import { defaultTransport } from "./platform.js";
+import * as points from "./points.js";
+import type { AppendPointsOptions, PointColumns, SeriesPoint } from "./points.js";
 import { withRowKeys } from "./primary_keys.js";
-import { QueryMethods } from "./query_methods.js";
-import { parseFetched, type TypeOption } from "./schema.js";
+import * as queries from "./queries.js";
+import type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./queries.js";
+import { RowIterator } from "./row_iterator.js";
+import { parseDocument, type TypeOption } from "./schema.js";
+import { encodeEntity } from "./system_attributes.js";
 import { TokenSource } from "./token.js";
-import { beginTransaction, runTransaction, Transaction } from "./transaction.js";
-import type { ExplicitTransaction, RunTransactionOptions, TransactionOptions } from "./transaction.js";
+import {
+  beginTransaction,
+  runTransaction,
+  type RunTransactionOptions,
+  type TransactionOptions,
+} from "./transaction.js";
 import type { Urn } from "./urn.js";
-import { checkOptionNames } from "./validation.js";
+import { bindOptions, checkOptionNames, invalidArgument } from "./validation.js";
+
+type PointsInput = Iterable<SeriesPoint> | PointColumns;
+
+/** Options of `collection`. */
+export interface CollectionHandleOptions<T, Input = unknown> extends NamespaceOption {
+  /** The model with which the first write creates the collection. Default: `document`, or `graph` for edges. */
+  readonly model?: Model;
+  /** A schema of the documents, as in `Database.collection`. */
+  readonly type?: DocumentSchema<T, Input>;
+}
 
 /**
  * Creates the state of a new client. `fallbackToken` applies if the options have no credentials.
  *
  * @internal
  */
-export function createCore(
-  options: Partial<ClientOptions>,
-  checked = checkOptions(options),
-  fallbackToken = defaultToken,
-): ClientCore {
+export function createCore(options: Partial<ClientOptions>, fallbackToken = defaultToken): ClientCore {
+  const checked = checkOptions(options);
   const login = PasswordLogin.of(options);
   const { token = login === null ? fallbackToken() : (): Promise<string> => login.logIn(core) } = options;
   const tokens = new TokenSource(token, checked.timeoutMs);
@@ -66,7 +89,7 @@ export function createCore(
  * Every call accepts `timeout` (milliseconds, including retries) and `signal` (an AbortSignal). Calls reject with
  * subclasses of {@link ThemisError}.
  */
-export class ThemisClient extends QueryMethods {
+export class ThemisClient extends OperationMethods {
   readonly #core: ClientCore;
 
   /**
@@ -90,6 +113,21 @@ export class ThemisClient extends QueryMethods {
     const core = first instanceof ClientCore ? first : createCore(mergeClientArguments(first, extraOptions));
     super(core);
     this.#core = core;
+  }
+
+  /** The configured endpoints. */
+  get endpoints(): string[] {
+    return this.#core.options.endpoints.map((endpoint) => endpoint.url);
+  }
+
+  /** The default namespace. */
+  get namespace(): string {
+    return this.#core.options.namespace;
+  }
+
+  /** The maximum number of concurrent requests per batch. */
+  get parallel(): number {
+    return this.#core.options.parallel;
   }
 
   // Session
@@ -122,24 +160,62 @@ export class ThemisClient extends QueryMethods {
     this.#core.session?.forget();
   }
 
+  // Collections
+
   /**
-   * Return a typed handle to a collection. No request is sent; the first write creates the collection. With `type`,
-   * every document that the handle reads is parsed with that schema.
-   *
-   * ```ts
-   * const users = client.collection<User>("users");
-   * await users.put("alice", { name: "Alice" });
-   * for await (const { _key, name } of users) console.log(_key, name);
-   * ```
+   * Return a collection, as `Database.collection` does. Nothing is sent; the first write creates it.
    *
    * @throws InvalidUrnError if the collection name is invalid.
    */
-  collection<T extends object = Document>(
+  collection<T extends object = Document, Input = unknown>(
     name: string,
-    options: CollectionPlace & TypeOption<T> = {},
-  ): CollectionHandle<T> {
-    const { model, namespace = this.namespace, type } = checkOptionNames(options, COLLECTION_OPTIONS);
-    return new CollectionHandle<T>(this, this.#core, { model, namespace, name }, type);
+    options: CollectionHandleOptions<T, Input> = {},
+  ): DocumentCollection<T, WithDefaults<T, Input>> {
+    const { model, namespace = this.namespace, type } = checkOptionNames(options, ["model", "namespace", "type"]);
+    return new DocumentCollection(this.#core, { model, namespace, name }, new DocumentCodec(type));
+  }
+
+  /**
+   * Iterate over all entities of a collection in UUID order. `timeout` applies to each page.
+   *
+   * This is not a snapshot: entities that exist throughout are returned exactly once, and concurrent writes may or may
+   * not be seen.
+   */
+  iterate<T = Document>(collection: string, options: ListOptions & NamespaceOption = {}): EntityIterator<T> {
+    return new EntityIterator<T>(pageFetcher(this.#core, collection, options), options.cursor ?? null);
+  }
+
+  /**
+   * Iterate over the changes to a collection: at least once, and in order for each entity.
+   *
+   * A put that was overwritten before it is read is skipped in favor of the later change, unless the collection has
+   * the option `changeImages`. Then every revision arrives in commit order, also for an array of such collections.
+   * The first request is sent by `open` or the first iteration.
+   *
+   * @throws PositionExpiredError when the feed cannot continue without a gap; start over with `since: "start"`.
+   */
+  changes<T = Document>(
+    collection: string | readonly string[],
+    options: ChangeFeedOptions & NamespaceOption = {},
+  ): ChangeFeed<T> {
+    return new ChangeFeed<T>(this.#core, collection, options);
+  }
+
+  // The cluster
+
+  /** Fetch the current nodes, shards and token table. */
+  async topology(options: CallOptions = {}): Promise<Topology> {
+    return cluster.topology(this.#core, checkOptionNames(options, CALL_OPTIONS));
+  }
+
+  /** Check whether a node is ready. An unready or unreachable node is reported in the result, not thrown. */
+  async health(options: cluster.HealthOptions = {}): Promise<cluster.NodeHealth> {
+    return cluster.health(this.#core, checkOptionNames(options, [...CALL_OPTIONS, "endpoint"]));
+  }
+
+  /** The metrics of one node, in Prometheus' text format. */
+  async metrics(options: CallOptions = {}): Promise<string> {
+    return cluster.metrics(this.#core, checkOptionNames(options, CALL_OPTIONS));
   }
 
   // Entities. A key is a name (`alice`), a UUID, an id (`users/alice`) or a URN.
@@ -153,10 +229,7 @@ export class ThemisClient extends QueryMethods {
   ): Promise<T | null> {
     checkOptionNames(options, [...GET_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, async ({ urn }) =>
-      parseFetched(await entities.get(this.#core, urn, options), options.type, urn, {
-        fetchedKeys: this.#core.options.fetchedKeys,
-        collection,
-      }),
+      parseDocument(await entities.get(this.#core, urn, options), options.type, urn),
     );
   }
 
@@ -164,10 +237,7 @@ export class ThemisClient extends QueryMethods {
   async getByUrn<T = Document>(urn: Urn | string, options: ReadOptions & TypeOption<T> = {}): Promise<T | null> {
     checkOptionNames(options, GET_OPTIONS);
     return withAddress(this.#core, urn, options, async (found, remaining) =>
-      parseFetched(await entities.get(this.#core, found.urn, remaining), options.type, urn, {
-        fetchedKeys: this.#core.options.fetchedKeys,
-        collection: found.urn.collection,
-      }),
+      parseDocument(await entities.get(this.#core, found.urn, remaining), options.type, urn),
     );
   }
 
@@ -252,7 +322,7 @@ export class ThemisClient extends QueryMethods {
   ): Promise<WriteResult> {
     checkOptionNames(options, [...PUT_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, (address) =>
-      entities.put(this.#core, address, data, options),
+      entities.put(this.#core, address, encodeEntity(data, address), options),
     );
   }
 
@@ -260,7 +330,7 @@ export class ThemisClient extends QueryMethods {
   async putByUrn(urn: Urn | string, data: object, options: PutOptions = {}): Promise<WriteResult> {
     checkOptionNames(options, PUT_OPTIONS);
     return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.put(this.#core, found, data, remaining),
+      entities.put(this.#core, found, encodeEntity(data, found), remaining),
     );
   }
 
@@ -278,7 +348,7 @@ export class ThemisClient extends QueryMethods {
   ): Promise<WriteResult> {
     checkOptionNames(options, [...CHANGE_OPTIONS, "namespace"]);
     return this.#withAddress(model, collection, key, options, (address) =>
-      entities.patch(this.#core, address, changes, options),
+      entities.patch(this.#core, address, encodeEntity(changes, address), options),
     );
   }
 
@@ -286,7 +356,7 @@ export class ThemisClient extends QueryMethods {
   async patchByUrn(urn: Urn | string, changes: object, options: ChangeOptions = {}): Promise<WriteResult> {
     checkOptionNames(options, CHANGE_OPTIONS);
     return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.patch(this.#core, found, changes, remaining),
+      entities.patch(this.#core, found, encodeEntity(changes, found), remaining),
     );
   }
 
@@ -320,13 +390,9 @@ export class ThemisClient extends QueryMethods {
     options: WriteOptions & NamespaceOption = {},
   ): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    return entities.insert(
-      this.#core,
-      collection,
-      keyResolver(model, namespaceOf(this.#core, options.namespace), collection),
-      data,
-      options,
-    );
+    const locate = keyResolver(model, namespaceOf(this.#core, options.namespace), collection);
+    const { name, urn } = await entities.insert(this.#core, locate, encodeEntity(data), options);
+    return name ?? urn.uuid;
   }
 
   // Batches
@@ -397,6 +463,172 @@ export class ThemisClient extends QueryMethods {
     return batch.batchDelete(this.#core, this.#addressResolver(options), urns, options);
   }
 
+  // Queries
+
+  /**
+   * Run an AQL query and return all rows. With `batchSize`, return one page and a `cursor` to the next. Use `stream`
+   * for results that do not fit in memory.
+   *
+   * ```ts
+   * const { results } = await client.query<string>("FOR u IN users FILTER u.age > @age RETURN u.name", { age: 25 });
+   * ```
+   *
+   * A read-only query is retried if its response is lost. One that writes is retried under an idempotency key, so it
+   * applies once.
+   *
+   * @param text The query. Pass values as bind parameters (`@name`); never interpolate them.
+   * @param params Bind parameters. The collection parameter `@@name` has the key `@name`.
+   * @throws QueryError if the query is invalid, fails or is canceled. The message shows the position.
+   */
+  async query<T = unknown>(text: string, params: QueryParams = {}, options: PageOptions = {}): Promise<QueryResult<T>> {
+    return queries.query<T>(this.#core, text, params, checkOptionNames(options, [...queries.QUERY_OPTIONS, "cursor"]));
+  }
+
+  /**
+   * Run AQL statements as one serializable transaction, in one request, and return the rows of the last one.
+   *
+   * ```ts
+   * const { results } = await client.runScript<string>(
+   *   `LET item = DOCUMENT(stock, @item);
+   *    ASSERT(item.n > 0, "sold out");
+   *    UPDATE item WITH {n: item.n - 1} IN stock;
+   *    INSERT {item: @item} INTO orders RETURN NEW._key`,
+   *   { item: "tea" },
+   * );
+   * ```
+   *
+   * The server repeats the script after a conflict. If its response is lost, it is resent with the same idempotency
+   * key, so it applies once.
+   *
+   * @param text Statements separated by semicolons: queries, assertions, and LETs that later statements can use.
+   * @param params Bind parameters, which all statements share.
+   * @throws QueryError if a statement is invalid or fails; nothing is written. An ASSERT has `errorNum` 1593.
+   */
+  async runScript<T = unknown>(
+    text: string,
+    params: QueryParams = {},
+    options: ScriptOptions = {},
+  ): Promise<QueryResult<T>> {
+    return queries.runScript<T>(this.#core, text, params, checkOptionNames(options, queries.SCRIPT_OPTIONS));
+  }
+
+  /**
+   * Run an AQL query and iterate over its rows, fetching `batchSize` rows at a time. Leaving the loop closes the
+   * cursor. `timeout` applies to each page.
+   */
+  stream<T = unknown>(text: string, params: QueryParams = {}, options: QueryOptions = {}): RowIterator<T> {
+    return new RowIterator<T>(this.#core, text, params, checkOptionNames(options, queries.QUERY_OPTIONS));
+  }
+
+  /**
+   * Return the execution plan of a query; its `text` is human-readable. With `profile`, the query is run and each step
+   * reports its row count and duration.
+   */
+  async explain(text: string, params: QueryParams = {}, options: QueryOptions = {}): Promise<QueryPlan> {
+    return queries.explain(this.#core, text, params, checkOptionNames(options, queries.QUERY_OPTIONS));
+  }
+
+  // Vectors and time series
+
+  /**
+   * Find the `k` nearest neighbors of a vector that match `filter`. The search sees all earlier writes. In large
+   * collections it is approximate: see `recall`.
+   *
+   * @param embedding The query vector.
+   * @throws NamespaceNotFoundError or CollectionNotFoundError if the collection does not exist.
+   */
+  override vectorSearch(embedding: ArrayLike<number>, options?: VectorSearchOptions): Promise<VectorMatch[]>;
+  /** Search with positional `k` and `filter`: `vectorSearch(embedding, 5, { lang: "de" })`. */
+  override vectorSearch(
+    embedding: ArrayLike<number>,
+    topK?: number,
+    filter?: Record<string, unknown>,
+    options?: Omit<VectorSearchOptions, "k" | "filter">,
+  ): Promise<VectorMatch[]>;
+  override async vectorSearch(
+    embedding: ArrayLike<number>,
+    second?: number | VectorSearchOptions,
+    filter?: Record<string, unknown>,
+    options?: VectorSearchOptions,
+  ): Promise<VectorMatch[]> {
+    if (typeof second === "object") {
+      if (filter !== undefined || options !== undefined) {
+        throw new ConfigurationError("the options of vectorSearch must be its last argument");
+      }
+      return super.vectorSearch(embedding, second);
+    }
+    return super.vectorSearch(
+      embedding,
+      bindOptions(options ?? {}, {
+        ...(second !== undefined && { k: second }),
+        ...(filter && { filter }),
+      }),
+    );
+  }
+
+  /**
+   * Append points to time series, and return their number.
+   *
+   * ```ts
+   * await client.appendPoints("cpu", [{ time: new Date(), usage: 12.5 }], { tags: { host: "a" } });
+   * await client.appendPoints("cpu", { time: times, host: hosts, usage: values }, { tags: ["host"] });
+   * ```
+   *
+   * The collection and the series are created on first use. Points may arrive in any order. For each series, time and
+   * field the last value wins, so appending is idempotent. Large inputs take several requests; if one fails, the
+   * earlier ones stay written.
+   *
+   * @param collection A collection of model timeseries.
+   * @param input Rows, or columns of equal length. Values are numbers, strings, booleans, or null if missing.
+   * @throws ConfigurationError if the points are malformed.
+   */
+  appendPoints(
+    collection: string,
+    input: Iterable<SeriesPoint> | PointColumns,
+    options?: AppendPointsOptions,
+  ): Promise<number>;
+  /** Append points in another namespace: `appendPoints("metrics", "cpu", points, { tags })`. */
+  appendPoints(
+    namespace: string,
+    collection: string,
+    input: Iterable<SeriesPoint> | PointColumns,
+    options?: Omit<AppendPointsOptions, "namespace">,
+  ): Promise<number>;
+  async appendPoints(
+    first: string,
+    second: string | PointsInput,
+    third?: PointsInput | AppendPointsOptions,
+    options?: AppendPointsOptions,
+  ): Promise<number> {
+    return typeof second === "string"
+      ? points.appendPoints(this.#core, second, third as PointsInput, bindOptions(options ?? {}, { namespace: first }))
+      : points.appendPoints(this.#core, first, second, (third ?? {}) as AppendPointsOptions);
+  }
+
+  /**
+   * Read the points of all series that match `tags`. With `aggregates`, returns one point per window of `every`. The
+   * result includes all earlier writes.
+   *
+   * @param collection A collection of model timeseries.
+   * @throws NamespaceNotFoundError, CollectionNotFoundError or ModelMismatchError if there is no such collection.
+   */
+  override queryPoints(collection: string, options?: QueryPointsOptions): Promise<SeriesFound[]>;
+  /** Read points in another namespace: `queryPoints("metrics", "cpu", { every, aggregates })`. */
+  override queryPoints(
+    namespace: string,
+    collection: string,
+    options?: Omit<QueryPointsOptions, "namespace">,
+  ): Promise<SeriesFound[]>;
+  override async queryPoints(
+    first: string,
+    second?: string | QueryPointsOptions,
+    options?: QueryPointsOptions,
+  ): Promise<SeriesFound[]> {
+    return typeof second === "string"
+      ? super.queryPoints(second, bindOptions(options ?? {}, { namespace: first }))
+      : super.queryPoints(first, second);
+  }
+
   // Transactions
 
   /**
@@ -409,15 +641,18 @@ export class ThemisClient extends QueryMethods {
    * @throws TransactionConflictError if the last attempt allowed had a conflict too. Nothing was written.
    */
   async runTransaction<T>(
-    run: (transaction: Transaction) => T | Promise<T>,
+    run: (transaction: DatabaseTransaction) => T | Promise<T>,
     options: RunTransactionOptions = {},
   ): Promise<T> {
-    return runTransaction(this.#core, (attempt) => run(new Transaction(attempt)), options);
+    if (typeof run !== "function") {
+      throw invalidArgument("a transaction", "a function such as async (tx) => { ... }", run);
+    }
+    return runTransaction(this.#core, (attempt) => run(new DatabaseTransaction(attempt)), options);
   }
 
-  /** Begin one attempt at a transaction, to be ended by its `commit`. Prefer `runTransaction`, which handles conflicts. */
-  transaction(options: TransactionOptions = {}): ExplicitTransaction {
-    return beginTransaction(this.#core, options);
+  /** Begin one attempt at a transaction, to be ended by `commit` or `rollback`. Prefer `runTransaction`, which handles conflicts. */
+  transaction(options: TransactionOptions = {}): DatabaseTransaction {
+    return new DatabaseTransaction(beginTransaction(this.#core, options));
   }
 
   // Lifecycle

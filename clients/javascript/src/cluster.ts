@@ -37,11 +37,6 @@ export async function topology(core: ClientCore, options: CallOptions): Promise<
     ...limitsOf(core, options),
   });
   const found = decodeReply(core, reply, isTopology, "topology");
-  if (core.options.retriesWriteQueries === true) {
-    // This form lacks the token table's ID, without which such queries would no longer be retried.
-    core.topology.requestRefresh();
-    return found;
-  }
   try {
     core.topology.update(new TopologyView(found), reply.endpoint);
   } catch (error) {

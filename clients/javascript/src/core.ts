@@ -4,6 +4,7 @@
  * ```text
  * perform(core, call)
  *   ├─ no topology yet?          core.topology.load
+ *   ├─ a node is too old?        ConfigurationError
  *   ├─ a colocated namespace?    route by its placement key
  *   ├─ choose a node             router.choose: the leader, a near replica, or any live node
  *   ├─ a follower read?          add the session token
@@ -26,7 +27,6 @@ import {
   CallState,
   chooseEndpoint,
   silenceMsOf,
-  withQueryRetries,
   withPlacement,
   withSession,
 } from "./attempt.js";
@@ -54,7 +54,6 @@ import {
   TransportRequest,
   type TransportResponse,
 } from "./transport/message.js";
-import { withRequiredRelease } from "./upgrade_hints.js";
 import { reasonOf, type Sleep, sleep, TIMED_OUT } from "./wait.js";
 import type { Hash64 } from "./xxh64.js";
 
@@ -286,12 +285,11 @@ export async function perform(core: ClientCore, call: Call): Promise<CallReply> 
 
 async function attemptUntilDone(
   core: ClientCore,
-  original: Call,
+  call: Call,
   state: CallState,
   propagated: Readonly<Record<string, string>>,
 ): Promise<CallReply> {
   const { router, tokens } = core;
-  let call = original;
   const headers: Record<string, string> = {
     ...checkPropagated(propagated),
     ...core.headers,
@@ -307,10 +305,12 @@ async function attemptUntilDone(
     if (hasToken && core.login !== null) {
       await keepLoggedIn(core, core.login, call, state);
     }
-    if (hasToken && call.endpoint === undefined && router.needsTopology) {
+    if (hasToken && call.endpoint === undefined && core.topology.isDue) {
       await loadTopology(core, call, state);
+      if (!state.outcomeUnknown) {
+        core.topology.checkVersions();
+      }
     }
-    call = withQueryRetries(core, call);
     state.hash = withPlacement(core, call, headers);
     const target = call.read?.anyReplica === true ? withSession(core, call, state, headers) : call.target;
     const endpoint: Endpoint = call.endpoint ?? redirect ?? chooseEndpoint(core, call, state);
@@ -474,9 +474,8 @@ function classifyStatus(
   const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500 || status === 401 || status === 403);
   const { attempts, requestId } = state;
   const { query } = call;
-  const explained = withRequiredRelease(problem, call.operation.operationId, call.target);
-  const error = apiError(status, explained, { attempts, requestId, outcomeUnknown, query }, repeatable);
-  const canFailOver = applyErrorHints(core, call, state, error);
+  const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
+  const canFailOver = applyErrorHints(core, state, error);
   return {
     error,
     repeatable: repeatable && call.once !== true,

@@ -1,33 +1,19 @@
-/** Reads and writes by filter, shared by plain and transactional handles. The server translates them to AQL. */
+/** Reads and writes by filter, inside and outside transactions. The server translates them to AQL. */
 
-import type { ArrayMatching, QueryWarning } from "./_generated/models.js";
+import type { QueryWarning } from "./_generated/models.js";
 import type { CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
-import {
-  hasDefaultTimeout,
-  type InvokeOptions,
-  invokeRaw,
-  omitUndefined,
-  sessionRead,
-  withUpgradeHint,
-} from "./calls.js";
+import { hasDefaultTimeout, type InvokeOptions, invokeRaw, omitUndefined, sessionRead } from "./calls.js";
 import type { CallReply, ClientCore } from "./core.js";
 import type { FieldValues, ProjectionMapping, SortOrder, UpdateOperators } from "./document_types.js";
 import { checkVersion, type Document, type Version } from "./entities.js";
-import { encodeFilter, matchingToSend, sortPaths } from "./filters.js";
+import { type ArrayMatchingOption, arrayMatchingOf, checkBound, encodeFilter, sortPaths } from "./filters.js";
 import { warn } from "./hooks.js";
 import { encodeStrict, RawJson } from "./json.js";
-import type { ReadOptions, ResolvedOptions } from "./options.js";
+import type { ReadOptions } from "./options.js";
 import { isLostCursor, query, type QueryResult, RERUNS_MAX } from "./queries.js";
 import { RowIterator } from "./row_iterator.js";
-import { parseRow, type Schema } from "./schema.js";
 import { isObject } from "./shapes.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "./validation.js";
-
-/** Option of the calls that take a filter or a `pull`. */
-export interface ArrayMatchingOption {
-  /** How arrays are matched; see the client's option, which is the default. */
-  readonly arrayMatching?: ArrayMatching | undefined;
-}
 
 /** Options of `findOne`. */
 export interface FindOneOptions<T> extends ArrayMatchingOption {
@@ -39,7 +25,7 @@ export interface FindOneOptions<T> extends ArrayMatchingOption {
 
 /** Option of `find` and `findOne` that includes, excludes or slices fields. */
 export interface ProjectionOption<T> {
-  /** Such as `{ password: 0, log: { $slice: -5 } }`. A `CollectionHandle` does not parse partial documents. */
+  /** Such as `{ password: 0, log: { $slice: -5 } }`. */
   readonly fields: ProjectionMapping<T>;
 }
 
@@ -53,7 +39,7 @@ export interface FindOptions<T> extends FindOneOptions<T> {
 
 /** Option of `find` and `findOne` that selects fields. */
 export interface FieldsOption<P> {
-  /** The paths to return besides `_key`. A `CollectionHandle` does not parse partial documents. */
+  /** The paths to return besides `_key`. */
   readonly fields: readonly P[];
 }
 
@@ -81,14 +67,12 @@ export type DocumentPage<T> = T[] & PageInfo;
 /** A read or a write. Its user data is already encoded, because the caller may change that while it is queued. */
 export interface DocumentRequest {
   readonly kind: "read" | "write";
-  /** The SDK method, for error messages. */
-  readonly method: string;
   readonly body: Readonly<Record<string, unknown>>;
   /** The unresolved key of an update. */
   readonly keys: readonly DocumentKey[];
 }
 
-/** Sends the requests of one handle. */
+/** Sends the requests of one collection. */
 export interface DocumentExecutor {
   /** The call options that it supports for each kind of request. */
   readonly optionNames: Readonly<Record<DocumentRequest["kind"], readonly string[]>>;
@@ -98,26 +82,17 @@ export interface DocumentExecutor {
 const SEEN_KEYS_MAX = 1_000_000;
 const OPERATORS = ["set", "unset", "inc", "min", "max", "push", "addToSet", "pull"];
 
-/** Builds the requests of one collection, and decodes their results. */
+/** Builds the requests of one collection, and unpacks their results. */
 export class DocumentQueries {
-  readonly #client: ResolvedOptions;
   readonly #collection: CollectionRef;
-  readonly #type: Schema<object> | undefined;
   readonly #executor: DocumentExecutor;
 
-  constructor(
-    client: ResolvedOptions,
-    collection: CollectionRef,
-    type: Schema<object> | undefined,
-    executor: DocumentExecutor,
-  ) {
-    this.#client = client;
+  constructor(collection: CollectionRef, executor: DocumentExecutor) {
     this.#collection = collection;
-    this.#type = type;
     this.#executor = executor;
   }
 
-  async find(filter: unknown, options: object): Promise<DocumentPage<unknown>> {
+  async find(filter: unknown, options: object): Promise<DocumentPage<Document>> {
     const { sort, fields, skip, limit, after } = this.#check("read", options, [
       "sort",
       "fields",
@@ -126,33 +101,28 @@ export class DocumentQueries {
       "after",
     ]);
     const body = { op: "find", filter: this.#filter(filter), ...shapeOf(sort, fields, skip), limit, after };
-    const { results, next = null, warnings } = await this.#execute("read", "find", body, options);
+    const { results, next = null, warnings } = await this.#execute("read", body, options);
     logWarnings(warnings);
-    const type = isPartial(body) ? undefined : this.#type;
-    const documents = type === undefined ? results : await Promise.all(results.map((row) => parseRow(row, type)));
     // Non-enumerable, so that a page compares equal to a plain array.
-    return Object.defineProperties(documents, {
+    return Object.defineProperties(results, {
       nextCursor: { value: next },
       warnings: { value: warnings },
-    }) as DocumentPage<unknown>;
+    }) as DocumentPage<Document>;
   }
 
-  async findOne(filter: unknown, options: object): Promise<unknown> {
+  async findOne(filter: unknown, options: object): Promise<Document | null> {
     const { sort, fields, skip } = this.#check("read", options, ["sort", "fields", "skip"]);
     const body = { op: "find_one", filter: this.#filter(filter), ...shapeOf(sort, fields, skip) };
-    const row = firstRow(await this.#execute("read", "findOne", body, options));
-    return row === null || isPartial(body) ? row : parseRow(row, this.#type);
+    return firstRow(await this.#execute("read", body, options)) as Document | null;
   }
 
   async count(filter: unknown, options: object): Promise<number> {
     this.#check("read", options, []);
-    return firstRow(
-      await this.#execute("read", "count", { op: "count", filter: this.#filter(filter) }, options),
-    ) as number;
+    return firstRow(await this.#execute("read", { op: "count", filter: this.#filter(filter) }, options)) as number;
   }
 
   /** `ifMatch` and `upsert` are accepted beside the operators, as in the Python SDK, or among the options. */
-  async update(key: DocumentKey, changes: object, options: object): Promise<unknown> {
+  async update(key: DocumentKey, changes: object, options: object): Promise<Document> {
     checkOptionNames(changes, [...OPERATORS, "setOnInsert", "ifMatch", "upsert"]);
     const { ifMatch, upsert } = bindOptions(
       changes as Document,
@@ -163,62 +133,58 @@ export class DocumentQueries {
       ...this.#changes(changes),
       if_match: ifMatch === undefined ? undefined : checkVersion(ifMatch, "ifMatch", 0),
       upsert,
-      model: upsert === true ? this.#collection.model : undefined,
     };
-    return parseRow(firstRow(await this.#execute("write", "update", body, options, [key])), this.#type);
+    return firstRow(await this.#execute("write", body, options, [key])) as Document;
   }
 
   async updateWhere(filter: unknown, changes: object, options: object): Promise<number> {
     this.#check("write", options, []);
     const body = {
       op: "update_where",
-      filter: this.#filter(filter, true),
+      filter: this.#filter(filter),
       ...this.#changes(checkOptionNames(changes, OPERATORS)),
     };
-    return firstRow(await this.#execute("write", "updateWhere", body, options)) as number;
+    return firstRow(await this.#execute("write", body, options)) as number;
   }
 
   async deleteWhere(filter: unknown, options: object): Promise<number> {
     this.#check("write", options, []);
-    const body = { op: "delete_where", filter: this.#filter(filter, true) };
-    return firstRow(await this.#execute("write", "deleteWhere", body, options)) as number;
+    const body = { op: "delete_where", filter: this.#filter(filter) };
+    return firstRow(await this.#execute("write", body, options)) as number;
   }
 
   #check(kind: DocumentRequest["kind"], options: object, names: readonly string[]): Document {
     return checkOptionNames(options as Document, [...names, "arrayMatching", ...this.#executor.optionNames[kind]]);
   }
 
-  #filter(filter: unknown, isWrite = false): RawJson {
+  #filter(filter: unknown): RawJson {
     if (!isObject(filter)) {
       throw invalidArgument("filter", "an object", filter);
     }
-    return encodeFilter(filter, this.#client.formats, isWrite);
+    return encodeFilter(filter);
   }
 
   #changes(changes: object): { changes: RawJson; pull: RawJson | undefined } {
     const { set, unset, inc, min, max, push, pull: pulled, addToSet, setOnInsert } = changes as Document;
-    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled, this.#client.formats, true);
-    for (const bound of Object.values({ ...(min as Document), ...(max as Document) })) {
-      this.#client.formats.checkBound(bound, true);
-    }
+    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled);
+    Object.values({ ...(min as Document), ...(max as Document) }).forEach(checkBound);
     const operators = { set, unset, inc, min, max, push, pull, add_to_set: addToSet, set_on_insert: setOnInsert };
-    return { changes: new RawJson(encodeStrict(omitUndefined(operators), this.#client.formats)), pull };
+    return { changes: new RawJson(encodeStrict(omitUndefined(operators))), pull };
   }
 
   #execute(
     kind: DocumentRequest["kind"],
-    method: string,
     { pull, ...fields }: Document & { filter?: RawJson; pull?: RawJson | undefined },
     { arrayMatching, ...options }: ArrayMatchingOption,
     keys: readonly DocumentKey[] = [],
   ): Promise<QueryResult> {
     const { namespace, name: collection } = this.#collection;
-    const matching = matchingToSend(arrayMatching ?? this.#client.arrayMatching, fields.filter, pull);
+    const matching = arrayMatchingOf(arrayMatching, (fields.filter ?? pull) !== undefined);
     const present = Object.entries<unknown>({ ...fields, array_matching: matching }).filter(
       ([, value]) => value !== undefined && value !== null,
     );
     return this.#executor.execute(
-      { kind, method, keys, body: { namespace, collection, ...Object.fromEntries(present) } },
+      { kind, keys, body: { namespace, collection, ...Object.fromEntries(present) } },
       options,
     );
   }
@@ -247,9 +213,7 @@ export function executeRequest(
     }
     return sendRead(core, body, options, began);
   };
-  return query(core, "", {}, options, send, request.kind === "read").catch((error: unknown) => {
-    throw withUpgradeHint(error, request.method);
-  });
+  return query(core, "", {}, options, send, request.kind === "read");
 }
 
 /** Iterates over the matches of a filter. If the cursor is lost, it starts again and skips the keys already seen. */
@@ -259,13 +223,12 @@ export async function* streamDocuments(
   filter: unknown,
   options: ReadOptions,
 ): AsyncGenerator<Document> {
-  const { formats, arrayMatching } = core.options;
   const body = {
     op: "find",
     namespace,
     collection: name,
-    filter: encodeFilter(filter, formats),
-    array_matching: arrayMatching,
+    filter: encodeFilter(filter),
+    array_matching: "elements",
   };
   // A second run would read another snapshot.
   let mayRerun = !core.options.read.withOverrides(options).isSnapshot;
@@ -317,10 +280,6 @@ export function logWarnings(warnings: readonly QueryWarning[]): void {
 function shapeOf(sort: unknown, fields: unknown, skip: unknown): Document {
   const selected = isObject(fields) ? { projection: structuredClone(fields) } : { fields: toList(fields) };
   return { sort: sortPaths(sort), skip: skip === 0 ? undefined : skip, ...selected };
-}
-
-function isPartial(body: Document): boolean {
-  return (body["fields"] ?? body["projection"]) !== undefined;
 }
 
 function toList(value: unknown): unknown[] | undefined {

@@ -10,15 +10,11 @@ export interface SystemAttributes {
   readonly _rev: string;
 }
 
-/** A document with its system attributes, as `find` and `update` return it. */
+/** A document with its system attributes, which filters and sorts can name. */
 export type Stored<T> = T & SystemAttributes;
 
 /** Any object if the collection is untyped. Interfaces are not assignable to `Document`, which has an index signature. */
 export type UntypedInput<T> = Record<string, unknown> extends T ? (string extends keyof T ? object : never) : never;
-
-/** A document to write. If its type declares `_key`, that may be omitted. */
-export type DocumentInput<T> =
-  T | UntypedInput<T> | (T extends Pick<SystemAttributes, "_key"> ? Omit<T, keyof SystemAttributes> : never);
 
 /** Values that are replaced as a whole, and that paths do not descend into. */
 export type AtomicValue =
@@ -67,23 +63,6 @@ export type PatternFor<V> = V extends string ? RegExp : never;
 
 /** A value, a pattern or operators for a field of type `V`. */
 export type FieldCondition<V> = FilterValue<V> | PatternFor<V> | FilterOperators<V>;
-
-/**
- * Lets typed filters compare an array with an element, for a program whose clients set `arrayMatching: "elements"`:
- *
- * ```ts
- * declare module "themis-js" {
- *   interface FilterSettings {
- *     arrayMatching: "elements";
- *   }
- * }
- * ```
- */
-// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- programs augment it
-export interface FilterSettings {}
-
-/** A type as filters see it. If they match by elements, each array also stands for its elements. */
-export type Matchable<T> = FilterSettings extends Record<"arrayMatching", "elements"> ? WithElements<T> : T;
 
 /** A type in which each array may also be one of its elements. */
 export type WithElements<T> = unknown extends T
@@ -152,7 +131,7 @@ export interface LogicalOperators<T> {
 
 /** Conditions by field path, all of which must match: `{ age: { $gte: 18 }, "address.city": "Bonn" }`. */
 export type Filter<T> = LogicalOperators<T> & {
-  readonly [P in FieldPath<Stored<Matchable<T>>>]?: FieldCondition<FieldValue<Stored<Matchable<T>>, P>>;
+  readonly [P in FieldPath<Stored<T>>]?: FieldCondition<FieldValue<Stored<T>, P>>;
 };
 
 /** A field path to sort by. A leading `-` means descending. */

@@ -5,8 +5,8 @@
  * it leads nowhere. So a published endpoint gets neither documents nor tokens until it has reported the same cluster id
  * (GET /health/live). Until then the configured endpoints are used.
  *
- * The intended cluster is the one in the topology of a configured endpoint. Nodes before 0.2 report no id; their
- * endpoints are used unverified.
+ * The intended cluster is the one in the topology of a configured endpoint. If that has no id, its endpoints are
+ * used unverified.
  */
 
 import type { Endpoint } from "./transport/message.js";

@@ -5,15 +5,15 @@ import { type OperationId, OPERATIONS } from "./_generated/operations.js";
 import type { Address, KeyResolver } from "./addresses.js";
 import { decimalsIn, decodeReply, keyHeader, limitsOf, withQuery } from "./calls.js";
 import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
-import { ConfigurationError, PreconditionFailedError, SchemaViolationError } from "./errors.js";
+import { ConfigurationError, SchemaViolationError } from "./errors.js";
 import { newUuid } from "./ids.js";
-import { decodeJson, decodeUtf8, encodeDocument } from "./json.js";
+import { decodeUtf8 } from "./json.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
 import { uuidOfKey } from "./names.js";
 import type { CallOptions, ReadOptions, WriteOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { isObject } from "./shapes.js";
-import { hasFilledAttributes, storedFields, withKey, withoutOwnKey } from "./system_attributes.js";
+import { withKey } from "./system_attributes.js";
 import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
@@ -159,22 +159,14 @@ export async function getEncoded(
 /** Checks whether an entity exists. */
 export async function exists(core: ClientCore, urn: Urn, options: ReadOptions): Promise<boolean> {
   const reply = await perform(core, readCall(core, "headEntity", urn, options, {}));
-  if (reply.response.status !== 404) {
-    return true;
-  }
-  const code = reply.problemCode();
-  // Older servers send no error code in response to HEAD.
-  if (code !== "" && !isNotFoundCode(code)) {
-    throw reply.error();
-  }
-  return false;
+  return !isAbsent(reply);
 }
 
 /** Creates or replaces an entity. */
 export async function put(
   core: ClientCore,
   { urn, name }: Address,
-  data: object,
+  json: string,
   options: PutOptions,
 ): Promise<WriteResult> {
   const headers: Record<string, string> = { "Content-Type": JSON_TYPE };
@@ -185,37 +177,20 @@ export async function put(
     }
     headers["If-None-Match"] = "*";
   }
-  const body = encodeDocument(withoutOwnKey(data, { urn, name }, core.options.fetchedKeys), core.options.formats);
-  const call = writeCall(core, "putEntity", urn, headers, body, options);
+  const call = writeCall(core, "putEntity", urn, headers, json, options);
   const query = name === null ? [] : [`name=${encodeURIComponent(name)}`];
   const reply = await perform(core, { ...call, target: withQuery(call.target, query) });
   return writeResultOf(reply, { urn, name }, reply.response.status === 201);
-}
-
-/** Creates an entity and returns its key. */
-export async function insert(
-  core: ClientCore,
-  collection: string,
-  locate: KeyResolver,
-  data: object,
-  options: WriteOptions,
-): Promise<string> {
-  const fetched = core.options.fetchedKeys.find(data, collection);
-  if (hasFilledAttributes(data, fetched)) {
-    return insertFetched(core, collection, locate, data, fetched?.relation === "copy", options);
-  }
-  const { name, urn } = await insertWithNewKey(core, locate, data, options);
-  return name ?? urn.uuid;
 }
 
 /**
  * Creates an entity under a UUID, which is random or derived from the caller's idempotency key. If the collection has
  * a primary key, the server reports the key to use instead.
  */
-export async function insertWithNewKey(
+export async function insert(
   core: ClientCore,
   locate: KeyResolver,
-  data: object,
+  json: string,
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { idempotencyKey: key } = options;
@@ -223,7 +198,7 @@ export async function insertWithNewKey(
   const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
   // The UUID is unique to this call, so a retry is safe even without an idempotency key.
   const call = {
-    ...writeCall(core, "putEntity", urn, headers, encodeDocument(data, core.options.formats), options),
+    ...writeCall(core, "putEntity", urn, headers, json, options),
     repeatable: true,
   };
   let reply: CallReply;
@@ -234,7 +209,7 @@ export async function insertWithNewKey(
     if (typeof primaryKey !== "string") {
       throw error;
     }
-    return put(core, locate(primaryKey), data, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
+    return put(core, locate(primaryKey), json, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
       throw asDuplicateKey(putError, urn.collection, primaryKey);
     });
   }
@@ -246,56 +221,16 @@ export async function insertWithNewKey(
     : writeResultOf(reply, { urn, name: null }, true);
 }
 
-/** Creates an entity under the key that `get` has filled in. If that is taken, a copy gets a new key. */
-async function insertFetched(
-  core: ClientCore,
-  collection: string,
-  locate: KeyResolver,
-  data: { readonly _key?: string },
-  isCopy: boolean,
-  options: WriteOptions,
-): Promise<string> {
-  const [key, fields] = [data._key, storedFields(data)];
-  if (key === undefined) {
-    return insert(core, collection, locate, fields, options);
-  }
-  try {
-    await put(core, locate(key), fields, { ...options, ifNoneMatch: "*" });
-    return key;
-  } catch (error) {
-    // The copy of a row has another primary key.
-    if (!((isCopy && error instanceof PreconditionFailedError) || error instanceof SchemaViolationError)) {
-      throw asDuplicateKey(error, collection, key);
-    }
-  }
-  // The failed request has used up the caller's idempotency key.
-  const used = options.idempotencyKey;
-  return insert(
-    core,
-    collection,
-    locate,
-    fields,
-    typeof used === "string" ? { ...options, idempotencyKey: uuidOfKey(used) } : options,
-  );
-}
-
 /** Merge changes into an existing entity (RFC 7396). */
 export async function patch(
   core: ClientCore,
   address: Address,
-  changes: object,
+  json: string,
   options: ChangeOptions,
 ): Promise<WriteResult> {
   const headers: Record<string, string> = { "Content-Type": MERGE_PATCH_TYPE };
   addIfMatch(headers, options.ifMatch);
-  const call = writeCall(
-    core,
-    "patchEntity",
-    address.urn,
-    headers,
-    encodeDocument(withoutOwnKey(changes, address, core.options.fetchedKeys), core.options.formats),
-    options,
-  );
+  const call = writeCall(core, "patchEntity", address.urn, headers, json, options);
   const reply = await perform(core, call).catch((error: unknown) => {
     throw withName(error, address);
   });
@@ -433,13 +368,13 @@ function versionOf(reply: CallReply): number {
 
 function documentOf(core: ClientCore, reply: CallReply, urn: Urn): Document {
   const document = decodeReply(core, reply, isObject, "JSON object", decimalsIn(core, null));
-  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0, urn);
+  return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0);
 }
 
 function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolean): WriteResult {
   let version: unknown;
   try {
-    const body = decodeJson(decodeUtf8(reply.response.body));
+    const body: unknown = JSON.parse(decodeUtf8(reply.response.body));
     version = isObject(body) ? body["version"] : undefined;
   } catch {
     throw reply.malformed("its body is not valid JSON");

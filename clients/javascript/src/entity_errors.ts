@@ -1,7 +1,18 @@
-/** Adds the entity's name, which only the client knows, to server errors. */
+/** Classifies server errors about an entity, and adds its name, which only the client knows. */
 
 import type { Address } from "./addresses.js";
-import { ApiError, DuplicateKeyError, PreconditionFailedError } from "./errors.js";
+import {
+  ApiError,
+  CollectionNotFoundError,
+  DuplicateKeyError,
+  NamespaceNotFoundError,
+  PreconditionFailedError,
+} from "./errors.js";
+
+/** Whether an error says that a collection does not exist. */
+export function isMissingCollection(error: unknown): boolean {
+  return error instanceof CollectionNotFoundError || error instanceof NamespaceNotFoundError;
+}
 
 /** Converts the failed precondition of an insert to a DuplicateKeyError. */
 export function asDuplicateKey(error: unknown, collection: string, key: string): unknown {

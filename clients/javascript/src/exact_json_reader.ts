@@ -18,14 +18,12 @@ const NUMBER = /-?\d+(\.\d+)?([eE][+-]?\d+)?/y;
 /** Parses text that JSON.parse has already validated. */
 export class ExactJsonReader {
   readonly #text: string;
-  readonly #usesBigInt: boolean;
   readonly #decimals: DecimalDecoding | undefined;
   #isUserData: boolean;
   #field = "";
   #at = 0;
 
-  constructor(text: string, usesBigInt: boolean, decimals: DecimalDecoding | undefined) {
-    this.#usesBigInt = usesBigInt;
+  constructor(text: string, decimals: DecimalDecoding | undefined) {
     this.#decimals = decimals;
     this.#isUserData = decimals?.within === null;
     this.#text = text;
@@ -128,7 +126,7 @@ export class ExactJsonReader {
     if (/[.eE]/.test(token)) {
       return this.#isUserData ? this.#decimal(token) : value;
     }
-    return Number.isSafeInteger(value) || !this.#usesBigInt ? value : BigInt(token);
+    return Number.isSafeInteger(value) ? value : BigInt(token);
   }
 
   #decimal(token: string): unknown {

@@ -8,7 +8,7 @@ const LONG_NUMBER = /[:,[\s]-?(\d[\d.]{15,}(?:[eE][+-]?\d+)?)/g;
 
 /**
  * A number with more digits than a double has. In arithmetic it acts as the nearest double; `String()` and writes keep
- * all its digits. Reads through `connect` return one only where a `number` would change the stored value.
+ * all its digits. Reads return one only where a `number` would change the stored value.
  */
 export class ExactNumber extends Number {
   /** The number as JSON. */
@@ -54,14 +54,17 @@ export function parseExactly(text: string): number | ExactNumber {
 }
 
 /** Whether a JSON number has the same value after a round trip through a double. */
-export function fitsDouble(text: string): boolean {
+function fitsDouble(text: string): boolean {
   const written = String(Number(text));
   return written === text || significantDigits(written) === significantDigits(text);
 }
 
 /** Whether JSON may contain an unsafe integer, or a fraction that a double would round. */
 export function hasInexactNumber(json: string): boolean {
-  for (const [, text = ""] of json.matchAll(LONG_NUMBER)) {
+  // Every response passes here, and matchAll would copy the pattern each time.
+  LONG_NUMBER.lastIndex = 0;
+  for (let match; (match = LONG_NUMBER.exec(json)) !== null;) {
+    const [, text = ""] = match;
     if (Number(text) > Number.MAX_SAFE_INTEGER || !fitsDouble(text)) {
       return true;
     }

@@ -1,12 +1,11 @@
 /** Converts filters and sorts to their form in a request. */
 
-import type { ValueFormats } from "./formats.js";
+import { ConfigurationError } from "./errors.js";
 import { encodeStrict, RawJson } from "./json.js";
-import { invalidArgument, typeTag } from "./validation.js";
+import { checkChoice, invalidArgument, typeTag } from "./validation.js";
 
 // More than the operators of a filter can nest.
 const DEPTH_MAX = 64;
-const PULL_CONDITION = /"\$(?!each")\w+":/;
 const RANGE_OPERATOR = /^\$[gl]te?$/;
 const SIGNS = new Map<unknown, string>([
   [1, ""],
@@ -15,15 +14,25 @@ const SIGNS = new Map<unknown, string>([
   ["desc", "-"],
 ]);
 
-/** Encodes a filter or the operands of `pull`, with `$regex` in place of each RegExp. */
-export function encodeFilter(filter: unknown, formats: ValueFormats, isWrite = false): RawJson {
-  const checkBound = (bound: unknown): void => {
-    formats.checkBound(bound, isWrite);
-  };
-  return new RawJson(encodeStrict(withPatterns(filter, 0, checkBound), formats));
+/** Option of the calls that take a filter or a `pull`. */
+export interface ArrayMatchingOption {
+  /** With `"elements"`, the default, a filter also matches the elements of arrays. `"whole"` compares them as one value. */
+  readonly arrayMatching?: "elements" | "whole" | undefined;
 }
 
-function withPatterns(value: unknown, depth: number, checkBound: (bound: unknown) => void): unknown {
+/** Encodes a filter or the operands of `pull`, with `$regex` in place of each RegExp. */
+export function encodeFilter(filter: unknown): RawJson {
+  return new RawJson(encodeStrict(withPatterns(filter, 0)));
+}
+
+/** Refuses the bound of a range whose stored form does not sort like it. */
+export function checkBound(bound: unknown): void {
+  if (["Uint8Array", "ArrayBuffer"].includes(typeTag(bound))) {
+    throw new ConfigurationError("bytes are stored as base64, which has no order: compare them for equality");
+  }
+}
+
+function withPatterns(value: unknown, depth: number): unknown {
   if (
     typeof value !== "object" ||
     value === null ||
@@ -40,14 +49,14 @@ function withPatterns(value: unknown, depth: number, checkBound: (bound: unknown
       return { $regex: source, $options: flags.replace(/[dg]/g, "") };
     }
     case "Array":
-      return (value as unknown[]).map((item) => withPatterns(item, depth + 1, checkBound));
+      return (value as unknown[]).map((item) => withPatterns(item, depth + 1));
     case "Object":
       return Object.fromEntries(
         Object.entries(value).map(([name, field]) => {
           if (RANGE_OPERATOR.test(name)) {
             checkBound(field);
           }
-          return [name, withPatterns(field, depth + 1, checkBound)];
+          return [name, withPatterns(field, depth + 1)];
         }),
       );
     default:
@@ -55,17 +64,10 @@ function withPatterns(value: unknown, depth: number, checkBound: (bound: unknown
   }
 }
 
-/**
- * The `array_matching` of a request.
- *
- * A 0.5 node would take a nested pattern or condition for a value. Naming the default makes it refuse the request.
- */
-export function matchingToSend<M>(chosen: M | undefined, filter?: RawJson, pull?: RawJson): M | "checked" | undefined {
-  if (filter === undefined && pull === undefined) {
-    return undefined;
-  }
-  const isNew = filter?.text.includes('"$regex":') === true || PULL_CONDITION.test(pull?.text ?? "");
-  return chosen ?? (isNew ? "checked" : undefined);
+/** The `array_matching` of a request. It goes with every filter, because not every supported server defaults to it. */
+export function arrayMatchingOf(chosen: unknown, hasFilter: boolean): string | undefined {
+  const matching = checkChoice((chosen ?? "elements") as string, "arrayMatching", ["elements", "whole"]);
+  return hasFilter ? matching : undefined;
 }
 
 /** A sort as paths with signs. */

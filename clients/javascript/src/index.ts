@@ -15,21 +15,19 @@
 
 export { connect, type ConnectOptions } from "./database/connect.js";
 export { Database, type DatabaseOptions } from "./database/database.js";
-export { DatabaseTransaction, type NoCallOptions, type TransactionDocuments } from "./database/database_transaction.js";
+export {
+  DatabaseTransaction,
+  type NoCallOptions,
+  type TransactionDocuments,
+  type TransactionQueryOptions,
+} from "./database/database_transaction.js";
 export { DocumentCollection } from "./database/document_collection.js";
 export type { DocumentOperations } from "./database/document_operations.js";
 export type * from "./database/types.js";
 export { ExactNumber } from "./exact_number.js";
-export { Admin } from "./_generated/admin.js";
 export { ERRORS, ErrorCode, type ErrorInfo } from "./_generated/errors.js";
-export { OperationMethods, OperationMethods as AdminMethods } from "./_generated/methods.js";
+export { Admin, AdministrativeMethods, OperationMethods } from "./_generated/methods.js";
 export type * from "./_generated/methods.js";
-export type {
-  AdminCreateJoinTokenOptions as JoinTokenOptions,
-  AdminRemoveNodeOptions as RemoveNodeOptions,
-  AdminReplaceReplicaOptions as ReplaceReplicaOptions,
-  AdminTransferLeaderOptions as TargetOptions,
-} from "./_generated/methods.js";
 export {
   AccessMode,
   ArrayMatching,
@@ -69,9 +67,7 @@ export {
   PutManyError,
   PutManyResult,
 } from "./batch_result.js";
-export { CatalogueMethods, type CollectionSettings, type NamespaceSettings } from "./catalog_methods.js";
-export { ThemisClient } from "./client.js";
-export { CollectionHandle, type CollectionPlace, type Named, type PutManyOptions } from "./collection.js";
+export { type CollectionHandleOptions, ThemisClient } from "./client.js";
 export {
   readAs,
   type Schema,
@@ -85,7 +81,6 @@ export type { DocumentKey } from "./addresses.js";
 export type {
   DocumentPage,
   DocumentUpdate,
-  ArrayMatchingOption,
   FieldsOption,
   ProjectionOption,
   FindOneOptions,
@@ -158,7 +153,7 @@ export {
 } from "./errors.js";
 export type { Consistency } from "./consistency.js";
 export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./hooks.js";
-export type { Integers } from "./json.js";
+export type { ArrayMatchingOption } from "./filters.js";
 export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./points.js";
 export { type Change, ChangeFeed, type ChangeFeedOptions } from "./changes.js";
 export { EntityIterator, type ListedEntity, type ListOptions } from "./listing.js";
@@ -174,7 +169,6 @@ export type {
   Token,
   WriteOptions,
 } from "./options.js";
-export type { BytesFormat, DatetimeFormat, DecimalFormat } from "./formats.js";
 export { HASH_MAX, keyHash, ringTokens, type TokenEntry, TokenTable, VIRTUAL_NODES } from "./placement.js";
 export { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
 export { FetchTransport, type FetchTransportOptions } from "./transport/fetch.js";
@@ -191,21 +185,8 @@ export {
 export { type Key, keyOf, NAME_BYTES_MAX } from "./names.js";
 export type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./queries.js";
 export type { Documents, GivenDocument } from "./put_many.js";
-export { QueryMethods } from "./query_methods.js";
 export { RowIterator } from "./row_iterator.js";
-export {
-  ExplicitTransaction,
-  type RunTransactionOptions,
-  Transaction,
-  type TransactionOptions,
-  type TransactionQueryOptions,
-} from "./transaction.js";
-export {
-  type NoOptions,
-  type TransactionChangeOptions,
-  TransactionCollection,
-  type TransactionPutOptions,
-} from "./transaction_collection.js";
+export type { RunTransactionOptions, TransactionOptions } from "./transaction.js";
 export { MODELS, NIL_UUID, Urn } from "./urn.js";
 export { VERSION } from "./version.js";
 export { xxh64 } from "./xxh64.js";

@@ -4,21 +4,18 @@
  * `JSON.stringify` and `JSON.parse` are the fast path. Values that `JSON.stringify` would silently change are rejected:
  * NaN, infinities, functions, undefined in an array, sets and lone surrogates. BigInts are written exactly, typed arrays
  * as arrays and Maps as objects. As in `JSON.stringify`, undefined fields of a document are omitted and -0 becomes 0.
+ * Times, durations, decimals and bytes get the stored forms of spec/values.
  *
  * Error messages never include document values.
  */
 
 import { EncodingError } from "./errors.js";
 import { type DecimalDecoding, ExactJsonReader } from "./exact_json_reader.js";
-import { hasInexactNumber, isExactNumber, parseExactly } from "./exact_number.js";
-import { ValueFormats } from "./formats.js";
-import { finerInstant, timeJson } from "./time_values.js";
+import { hasInexactNumber, isDecimal, isExactNumber, isJsonNumber, parseExactly } from "./exact_number.js";
+import { finerInstant, storedDate, timeJson } from "./time_values.js";
 import { typeTag } from "./validation.js";
 
 export { utf8Length } from "./platform.js";
-
-/** How integers beyond ±(2^53-1) in documents are read: rounded to a `number`, or exactly, as `bigint`. */
-export type Integers = "number" | "bigint";
 
 /** A value that is already encoded as JSON. */
 export class RawJson {
@@ -32,7 +29,8 @@ export class RawJson {
 // Above the server's limit and safe for the stack. It also stops circular references.
 const DEPTH_MAX = 1000;
 const POINTER_DEPTH_MAX = 32;
-const ORIGINAL = new ValueFormats("original", "text", "original");
+// String.fromCharCode takes its input as arguments, whose number is limited.
+const BASE64_CHUNK_BYTES = 8192;
 // The server rejects integer literals outside [INTEGER_MIN, INTEGER_END), so such numbers need an exponent.
 const INTEGER_MIN = -(2 ** 63);
 const INTEGER_END = 2 ** 64;
@@ -41,21 +39,19 @@ const NOT_PLAIN = /* @__PURE__ */ Symbol("not plain");
 const ESCAPED_SURROGATE = "\\ud";
 
 /** Encodes a document, omitting undefined fields. Throws EncodingError. */
-export function encodeDocument(document: unknown, formats: ValueFormats = ORIGINAL): string {
-  return new JsonEncoder(formats, true).encode(document);
+export function encodeDocument(document: unknown): string {
+  return new JsonEncoder(true).encode(document);
 }
 
 /** Encodes a filter or a request, rejecting undefined fields: omitting a condition would match more documents. */
-export function encodeStrict(value: unknown, formats: ValueFormats): string {
-  return new JsonEncoder(formats, false).encode(value);
+export function encodeStrict(value: unknown): string {
+  return new JsonEncoder(false).encode(value);
 }
 
 class JsonEncoder {
-  readonly #formats: ValueFormats;
   readonly #omitsUndefined: boolean;
 
-  constructor(formats: ValueFormats, omitsUndefined: boolean) {
-    this.#formats = formats;
+  constructor(omitsUndefined: boolean) {
     this.#omitsUndefined = omitsUndefined;
   }
 
@@ -85,7 +81,6 @@ class JsonEncoder {
       return value;
     }
     if (typeof value === "number") {
-      this.#formats.checkNotRounded(value);
       return value > INTEGER_MIN && value < INTEGER_END ? value : NOT_PLAIN;
     }
     if (typeof value !== "object" || depth > DEPTH_MAX || value instanceof RawJson) {
@@ -93,7 +88,7 @@ class JsonEncoder {
     }
     if (hasToJson(value)) {
       const text = value instanceof Date && !Number.isNaN(value.getTime()) ? value.toJSON(String(key)) : null;
-      return typeof text === "string" ? this.#formats.date(value as Date, text) : NOT_PLAIN;
+      return typeof text === "string" ? storedDate(value as Date, text) : NOT_PLAIN;
     }
     if (Array.isArray(value)) {
       return this.#toPlainArray(value, depth);
@@ -144,10 +139,9 @@ class JsonEncoder {
         return quote(value);
       case "number":
         checkNumber(value);
-        this.#formats.checkNotRounded(value);
         return value > INTEGER_MIN && value < INTEGER_END ? String(value) : value.toExponential();
       case "bigint":
-        if (this.#formats.isLossless && (value < INTEGER_MIN || value >= INTEGER_END)) {
+        if (value < INTEGER_MIN || value >= INTEGER_END) {
           throw new EncodingError("cannot encode an integer outside -2^63 to 2^64-1: use a decimal or a string");
         }
         return String(value);
@@ -171,26 +165,22 @@ class JsonEncoder {
       return decimalLiteral(value.digits);
     }
     const tag = typeTag(value);
-    if (tag === "Temporal.ZonedDateTime" && this.#formats.isLossless) {
+    if (tag === "Temporal.ZonedDateTime") {
       // Its own text rounds the offset to minutes.
       return this.#stringify((value as { toInstant(): unknown }).toInstant(), key, depth);
     }
-    const base64 =
-      tag === "Uint8Array" || tag === "ArrayBuffer" ? this.#formats.base64(value as Uint8Array | ArrayBuffer) : null;
-    if (base64 !== null) {
-      return `"${base64}"`;
+    if (tag === "Uint8Array" || tag === "ArrayBuffer") {
+      return `"${base64(value as Uint8Array | ArrayBuffer)}"`;
     }
     if (tag === "Date" && Number.isNaN(Number(value))) {
       throw new EncodingError("cannot encode an invalid Date as JSON");
     }
     const replacement = hasToJson(value) ? value.toJSON(key) : value;
     if (typeof replacement === "string") {
-      if (this.#formats.isNumber(value, replacement)) {
+      if (isDecimal(value) && (isJsonNumber(replacement) || /^(?:NaN|-?Infinity)$/.test(replacement))) {
         return decimalLiteral(replacement);
       }
-      return this.#formats.isLossless
-        ? (timeJson(finerInstant(value, replacement)) ?? quote(replacement))
-        : quote(this.#formats.datetime(replacement));
+      return timeJson(finerInstant(value, replacement)) ?? quote(replacement);
     }
     if (replacement !== value) {
       return this.#stringify(replacement, key, depth + 1);
@@ -256,6 +246,15 @@ function isList(value: object): value is Iterable<unknown> {
   return Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value);
 }
 
+function base64(value: Uint8Array | ArrayBuffer): string {
+  const bytes = ArrayBuffer.isView(value) ? value : new Uint8Array(value);
+  let binary = "";
+  for (let start = 0; start < bytes.length; start += BASE64_CHUNK_BYTES) {
+    binary += String.fromCharCode(...bytes.subarray(start, start + BASE64_CHUNK_BYTES));
+  }
+  return btoa(binary);
+}
+
 function decimalLiteral(text: string): string {
   checkNumber(Number(text));
   const isOutOfRange = /^-?\d+$/.test(text) && (BigInt(text) < INTEGER_MIN || BigInt(text) >= INTEGER_END);
@@ -291,17 +290,15 @@ export const RAW_DECIMALS: DecimalDecoding = { parse: (text) => new RawJson(text
 const LONG_DIGITS = /\d{16}/;
 
 /**
- * Parses JSON.
+ * Parses JSON. An integer beyond ±(2^53-1) becomes a BigInt.
  *
  * @throws SyntaxError whose message may quote the input, and so must not be logged.
  */
-export function decodeJson(text: string, integers: Integers = "number", decimals?: DecimalDecoding): unknown {
+export function decodeJson(text: string, decimals?: DecimalDecoding): unknown {
   const value: unknown = JSON.parse(text);
   const needsSource =
-    decimals?.parse === parseExactly
-      ? hasInexactNumber(text)
-      : decimals !== undefined || (integers === "bigint" && LONG_DIGITS.test(text));
-  return needsSource ? new ExactJsonReader(text, integers === "bigint", decimals).value() : value;
+    decimals?.parse === parseExactly ? hasInexactNumber(text) : decimals !== undefined || LONG_DIGITS.test(text);
+  return needsSource ? new ExactJsonReader(text, decimals).value() : value;
 }
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

@@ -12,7 +12,7 @@ import type { Document } from "./entities.js";
 import { READ_OPTIONS } from "./option_names.js";
 import type { NamespaceOption, ReadOptions } from "./options.js";
 import { PageBuffer } from "./paging.js";
-import { parseEntity, type Schema } from "./schema.js";
+import { withKey } from "./system_attributes.js";
 import { Urn } from "./urn.js";
 import { checkName, checkOptionNames, invalidArgument } from "./validation.js";
 
@@ -72,11 +72,11 @@ export class EntityIterator<T = Document> implements AsyncIterableIterator<Liste
   #cursor: string | null;
 
   /** @internal */
-  constructor(fetch: (cursor: string | null) => Promise<EntityList>, cursor: string | null, type?: Schema<T>) {
+  constructor(fetch: (cursor: string | null) => Promise<EntityList>, cursor: string | null) {
     this.#cursor = cursor;
     this.#pages = new PageBuffer(async () => {
       const { items, cursor: next = null } = await fetch(this.#cursor);
-      const entities = await Promise.all(items.map((item) => parseEntity(toListedEntity(item), type)));
+      const entities = items.map(toListedEntity) as ListedEntity<T>[];
       if (this.#pages.isOpen) {
         this.#cursor = next;
       }
@@ -120,6 +120,7 @@ export class EntityIterator<T = Document> implements AsyncIterableIterator<Liste
   }
 }
 
-function toListedEntity({ urn, version, name, doc }: EntityList["items"][number]): ListedEntity {
-  return { urn: Urn.parse(urn), version, name: name ?? null, doc: doc ?? null };
+function toListedEntity({ urn: text, version, name, doc }: EntityList["items"][number]): ListedEntity {
+  const urn = Urn.parse(text);
+  return { urn, version, name: name ?? null, doc: withKey(doc ?? null, name ?? urn.uuid, version) };
 }

@@ -8,7 +8,6 @@ export const GET_ENTITY_OPTIONS = [...READ_OPTIONS, "ifNoneMatch"];
 export const CHANGE_OPTIONS = [...WRITE_OPTIONS, "ifMatch"];
 export const PUT_OPTIONS = [...CHANGE_OPTIONS, "ifNoneMatch"];
 export const BATCH_WRITE_OPTIONS = [...WRITE_OPTIONS, "ordered"];
-export const COLLECTION_OPTIONS = ["model", "namespace", "type"];
 
 /** Limits and read levels, which mean nothing to a call that lacks them. */
 const ALWAYS_HARMLESS = ["consistency", "maxLagMs", "batchSize", "pageSize", "maxFailures"];

@@ -1,17 +1,13 @@
 /** Client and call options, and their validation. */
 
-import type { ArrayMatching } from "./_generated/models.js";
 import { ConfigurationError } from "./errors.js";
 import { type Consistency, ReadConsistency } from "./consistency.js";
 import type { DecimalParser } from "./exact_json_reader.js";
-import { FetchedKeys } from "./fetched_keys.js";
-import { type BytesFormat, type DatetimeFormat, type DecimalFormat, ValueFormats } from "./formats.js";
+import { parseExactly } from "./exact_number.js";
 import type { Hooks } from "./hooks.js";
-import type { Integers } from "./json.js";
 import { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
 import { Endpoint, type Transport } from "./transport/message.js";
 import {
-  checkChoice,
   checkCount,
   checkName,
   checkObject,
@@ -88,11 +84,6 @@ export interface ClientOptions {
    * have reached a server is never resent. Default: true.
    */
   readonly idempotencyKeys?: boolean;
-  /**
-   * `"elements"` is recommended: filters then match the elements of arrays, as in MongoDB. `"whole"` compares an array
-   * as one value. So does the default, `"checked"`, but reads warn and writes fail where the two differ.
-   */
-  readonly arrayMatching?: ArrayMatching;
   /** Interval between background topology refreshes. Default: 30,000. */
   readonly refreshInterval?: number;
   /** Appended to the SDK's User-Agent header. Node only. */
@@ -100,25 +91,10 @@ export interface ClientOptions {
   /** Maximum number of concurrent requests per batch. Default: 4. */
   readonly parallel?: number;
   /**
-   * How integers beyond ±(2^53-1) in documents are read: rounded, as JSON.parse does (`"number"`, the default), or
-   * exactly, as BigInts (`"bigint"`; then only those integers are BigInts). BigInts are always written exactly.
-   * Unless `"number"` is set explicitly, a read that rounds a number warns, and writing a rounded integer back throws.
-   */
-  readonly integers?: Integers;
-  /**
-   * Reads decimals without rounding them to a double: `(text) => new Decimal(text)`. It receives every number in a
-   * document or row that has a fraction or an exponent. Combine it with `decimals: "number"` to write them back.
+   * Converts every number in a document or row that has a fraction or an exponent: `(text) => new Decimal(text)`. By
+   * default it is a `number`, or an ExactNumber if a double would round it.
    */
   readonly parseDecimal?: DecimalParser;
-  /** The encoding of binary data; `"base64"` is recommended. Default: `"original"`, with a warning for a Buffer. */
-  readonly bytes?: BytesFormat;
-  /**
-   * The encoding of datetimes; `"milliseconds"` is recommended. Default: `"original"`, with a warning for a value that
-   * would not sort in time order.
-   */
-  readonly datetimes?: DatetimeFormat;
-  /** `"number"` writes the decimals of decimal.js, big.js and bignumber.js as JSON numbers; `"text"` is the default. */
-  readonly decimals?: DecimalFormat;
   /** Default read consistency. Default: "strong", or for a query the default of its namespace. */
   readonly consistency?: Consistency;
   /** Maximum replica lag for `consistency: "bounded"`. */
@@ -129,19 +105,9 @@ export interface ClientOptions {
   readonly rack?: string;
   /** Whether follower reads guarantee read-your-writes and monotonic reads. Default: true. */
   readonly sessions?: boolean;
-  /**
-   * Whether `get(key, { type })` fills an optional `_key`. If unset it does, but `insert` and `putMany` never replace
-   * a document because of such a key. Handles with a `type` always fill it.
-   */
-  readonly fillKeys?: boolean;
-  /**
-   * Selects the options for new applications: `datetimes: "milliseconds"`, `decimals: "number"`, `bytes: "base64"`,
-   * `arrayMatching: "elements"` and `fillKeys: true`. An option that you pass yourself takes precedence.
-   */
-  readonly recommended?: boolean;
 }
 
-/** Alias of {@link ClientOptions}. */
+/** The options of `new ThemisClient(...)`, by the name that the SDK's specification gives them. */
 export type ThemisConfig = ClientOptions;
 
 /** Options accepted by every call. */
@@ -193,26 +159,16 @@ export interface ResolvedOptions {
   readonly limitsFailover: boolean;
   readonly budget: RetryBudget;
   readonly hasDefaultBudget: boolean;
-  /** Whether a query that writes gets a generated idempotency key and is retried. */
-  readonly retriesWriteQueries?: boolean;
-  /** Whether a read of all rows runs again if its cursor is lost. */
-  readonly rerunsReads?: boolean;
   readonly hooks: readonly Hooks[];
   readonly idempotencyKeys: boolean;
-  readonly arrayMatching: ArrayMatching | undefined;
   readonly refreshIntervalMs: number;
   readonly userAgent: string;
   readonly parallel: number;
-  readonly integers: Integers;
-  /** False if the program has asked for numbers to be rounded. */
-  readonly reportsRounding: boolean;
-  readonly formats: ValueFormats;
-  readonly parseDecimal: DecimalParser | undefined;
+  readonly parseDecimal: DecimalParser;
   readonly read: ReadConsistency;
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
   readonly sessions: boolean;
-  readonly fetchedKeys: FetchedKeys;
 }
 
 /** Browsers have no `process`. */
@@ -237,31 +193,16 @@ const CLIENT_OPTIONS = Object.keys({
   retry: true,
   retryBudget: true,
   idempotencyKeys: true,
-  arrayMatching: true,
   refreshInterval: true,
   userAgent: true,
   parallel: true,
-  integers: true,
   parseDecimal: true,
-  bytes: true,
-  datetimes: true,
-  decimals: true,
   consistency: true,
   maxLagMs: true,
   datacenter: true,
   rack: true,
   sessions: true,
-  fillKeys: true,
-  recommended: true,
 } satisfies Record<keyof ClientOptions, true>);
-// Stored data depends on this set, so it must never change.
-const RECOMMENDED: Partial<ClientOptions> = {
-  arrayMatching: "elements",
-  bytes: "base64",
-  datetimes: "milliseconds",
-  decimals: "number",
-  fillKeys: true,
-};
 const DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
 // Sources of the default endpoints, in order of precedence.
 const URL_VARIABLES = ["THEMIS_URL", "THEMIS_ENDPOINT"];
@@ -282,11 +223,6 @@ export function mergeClientArguments(
 
 /** Validates client options and applies defaults. Throws ConfigurationError. */
 export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
-  const { recommended = false } = options;
-  if (typeof recommended !== "boolean") {
-    throw invalidArgument("recommended", "a boolean", recommended);
-  }
-  const defaults = recommended ? RECOMMENDED : {};
   const {
     endpoints,
     discover = true,
@@ -300,15 +236,10 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     refreshInterval = 30_000,
     userAgent,
     parallel = 4,
-    integers = "number",
+    parseDecimal = parseExactly,
     datacenter,
     rack,
     sessions = true,
-    arrayMatching = defaults.arrayMatching,
-    bytes = defaults.bytes,
-    datetimes = defaults.datetimes,
-    decimals = defaults.decimals,
-    fillKeys = defaults.fillKeys,
   } = options;
   checkCount(parallel, "parallel");
   checkObject(retry, "retry", "{ retriesMax: 3 }");
@@ -328,20 +259,14 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
   if (userAgent !== undefined && (typeof userAgent !== "string" || !PRINTABLE.test(userAgent))) {
     throw invalidArgument("userAgent", "printable ASCII", userAgent);
   }
-  if (!["number", "bigint"].includes(integers)) {
-    throw invalidArgument("integers", '"number" or "bigint"', integers);
-  }
-  if (options.parseDecimal !== undefined && typeof options.parseDecimal !== "function") {
-    throw invalidArgument("parseDecimal", "a function", options.parseDecimal);
+  if (typeof parseDecimal !== "function") {
+    throw invalidArgument("parseDecimal", "a function", parseDecimal);
   }
   if (typeof discover !== "boolean") {
     throw invalidArgument("discover", "a boolean", discover);
   }
   if (typeof sessions !== "boolean") {
     throw invalidArgument("sessions", "a boolean", sessions);
-  }
-  if (fillKeys !== undefined && typeof fillKeys !== "boolean") {
-    throw invalidArgument("fillKeys", "a boolean", fillKeys);
   }
   if (rack !== undefined && datacenter === undefined) {
     throw new ConfigurationError("rack requires datacenter");
@@ -358,22 +283,14 @@ export function checkOptions(options: Partial<ClientOptions>): ResolvedOptions {
     limitsFailover: (options.maxRetries ?? retry.retriesMax ?? retry.backoffBaseMs ?? retry.backoffMaxMs) !== undefined,
     hooks: [...(hooks as readonly Hooks[])],
     idempotencyKeys,
-    arrayMatching:
-      arrayMatching === undefined
-        ? undefined
-        : checkChoice<ArrayMatching>(arrayMatching, "arrayMatching", ["elements", "whole", "checked"]),
     refreshIntervalMs: refreshInterval,
     userAgent: `themis-js/${VERSION}${userAgent === undefined ? "" : ` ${userAgent}`}`,
     parallel,
-    integers,
-    reportsRounding: options.integers !== "number",
-    formats: new ValueFormats(datetimes, decimals, bytes),
-    parseDecimal: options.parseDecimal,
+    parseDecimal,
     read: new ReadConsistency(options),
     datacenter: datacenter === undefined ? undefined : checkName(datacenter, "datacenter"),
     rack: rack === undefined ? undefined : checkName(rack, "rack"),
     sessions,
-    fetchedKeys: new FetchedKeys(fillKeys),
   };
 }
 

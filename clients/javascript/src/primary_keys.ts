@@ -8,13 +8,13 @@ import type { ClientCore } from "./core.js";
 import { isNotFoundCode } from "./entities.js";
 import { ApiError, SchemaViolationError } from "./errors.js";
 import { newUuid } from "./ids.js";
-import { decodeJson, type RawJson } from "./json.js";
+import { decodeJson } from "./json.js";
 import { rowKey } from "./names.js";
 import type { CallOptions } from "./options.js";
 
 /** Derives the primary key as the server does. Returns null for invalid values, which the server reports. */
-export function primaryKeyOf(encoded: RawJson, schema: CollectionSchema): string | null {
-  return keyOf(decodeJson(encoded.text, "bigint") as Record<string, unknown>, schema);
+export function primaryKeyOf(json: string, schema: CollectionSchema): string | null {
+  return keyOf(decodeJson(json) as Record<string, unknown>, schema);
 }
 
 /**
@@ -24,7 +24,7 @@ export function primaryKeyOf(encoded: RawJson, schema: CollectionSchema): string
 export async function generateKey(
   core: ClientCore,
   namespace: string,
-  encoded: RawJson,
+  json: string,
   schema: CollectionSchema,
   options: CallOptions,
 ): Promise<string | null> {
@@ -32,7 +32,7 @@ export async function generateKey(
   if (kinds.length === 0 || (schema.primary_key.length === 1 && kinds[0]?.[1] === "uuid")) {
     return null;
   }
-  const document = decodeJson(encoded.text, "bigint") as Record<string, unknown>;
+  const document = decodeJson(json) as Record<string, unknown>;
   const now = new Date().toISOString();
   const times: Record<string, string> = {
     now,

@@ -88,10 +88,7 @@ function pauses(core: ClientCore, options: InvokeOptions, began: number): (progr
 const EXPRESSION =
   /^\(| [*+%?<>] |[=!<>]=|&&|\|\||\w\*\w|\b((date|is|to)_\w+|abs|ceil|char_length|concat|concat_separator|contains|count|first|floor|has|in_range|last|left|length|lower|max|md5|min|not_null|nth|reverse|right|round|sha\d+|split|starts_with|substitute|substring|sum|[lr]?trim|typename|upper)\(/i;
 
-/**
- * The member `expressions` of a new index. It is sent with an expression: a server before release 0.5 rejects it,
- * and would otherwise index an attribute of that name.
- */
+/** The member `expressions` of a new index: the caller's choice, or true if a field looks like an expression. */
 export function hasExpressions(input: boolean | undefined, fields: unknown): boolean | undefined {
   const isNeeded = Array.isArray(fields) && fields.some((field) => EXPRESSION.test(String(field)));
   return input ?? (isNeeded || undefined);

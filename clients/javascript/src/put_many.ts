@@ -11,18 +11,11 @@
  */
 
 import type { CollectionSchema } from "./_generated/models.js";
-import type { Address, DocumentKey } from "./addresses.js";
+import type { Address, DocumentKey, KeyResolver } from "./addresses.js";
 import type { EncodedPut } from "./batch.js";
 import { BatchFailure, type BatchResult, PutManyError, PutManyResult } from "./batch_result.js";
 import { offeredKey, primaryKeyOf } from "./primary_keys.js";
-import {
-  hiddenKey,
-  type KeyContext,
-  type KeyedDocument,
-  keyText,
-  splitKey,
-  stripSystemAttributes,
-} from "./system_attributes.js";
+import { keyText } from "./system_attributes.js";
 import type { WriteResult } from "./entities.js";
 import {
   CallError,
@@ -31,14 +24,11 @@ import {
   EncodingError,
   InvalidUrnError,
   NotFoundError,
-  PreconditionFailedError,
   SchemaViolationError,
   type ThemisError,
 } from "./errors.js";
-import { AMBIGUOUS_WRITE, type FetchedKey } from "./fetched_keys.js";
 import { newUuid } from "./ids.js";
-import { encodeDocument, RawJson, utf8Length } from "./json.js";
-import { membersOf } from "./merge_patch.js";
+import { utf8Length } from "./json.js";
 import { invalidArgument } from "./validation.js";
 
 const KEYS_MAX = 100_000;
@@ -56,17 +46,15 @@ export type Documents<T extends object> =
 
 /** The destination and limits of a bulk load. */
 export interface BulkLoadOptions {
-  readonly keys: KeyContext;
+  readonly locate: KeyResolver;
   /** The maximum number of batches in flight. */
   readonly parallel: number;
   /** Input is not read further after more than this many failures. */
   readonly maxFailures: number;
-  /** Converts an input item. What it throws is the failure of that item. */
-  readonly convert: (item: unknown) => unknown;
+  /** Encodes an input item. What it throws is the failure of that item. */
+  readonly encode: (item: unknown) => { readonly key: DocumentKey | undefined; readonly json: string };
   /** Writes a batch. */
   readonly write: (puts: readonly EncodedPut[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
-  /** Reads documents, with null for missing ones. */
-  readonly read: (keys: readonly string[]) => Promise<(object | null)[]>;
   /** Fetches the schema of the collection. */
   readonly schema: () => Promise<CollectionSchema>;
 }
@@ -117,12 +105,10 @@ interface Entry extends EncodedPut {
   readonly position: number;
   /** Whether its key is a new UUID. */
   readonly isGenerated: boolean;
-  /** Set if `get` filled in the key. Then the document is only created. */
-  readonly fetched: FetchedKey | undefined;
 }
 
-function keyedEntry(position: number, address: Address, json: string, fetched?: FetchedKey): Entry {
-  return { position, address, json, isGenerated: false, fetched, ifMatch: fetched === undefined ? undefined : 0 };
+function keyedEntry(position: number, address: Address, json: string): Entry {
+  return { position, address, json, isGenerated: false, ifMatch: undefined };
 }
 
 /** The documents of one request. */
@@ -147,8 +133,6 @@ class BulkLoad {
   readonly #failures: BatchFailure[] = [];
   /** The UUIDs of documents that were sent again under their primary keys. */
   readonly #repeated = new Set<string>();
-  /** Whether several documents came from the same read, which makes them copies. */
-  readonly #isCopied = new WeakMap<object, boolean>();
   #schema: CollectionSchema | undefined;
   /** Resolves when the batch that was sent last is settled. */
   #last: Promise<void> = Promise.resolve();
@@ -199,22 +183,11 @@ class BulkLoad {
 
   /** The entry of an input item; null if it is invalid, which is recorded as its failure. */
   #encode(input: unknown, position: number): Entry | null {
-    let key = "";
     try {
-      const item = this.#options.convert(input);
-      const { key: given, address: own, document } = this.#splitInput(item);
-      key = given ?? "";
-      const json = encodeDocument(document, this.#options.keys.formats);
-      const { keys } = this.#options;
-      const fetched = own === null ? hiddenKey(item, keys) : keys.fetchedKeys.find(item, keys.collection);
-      const address = own ?? (fetched === undefined ? null : keys.locate(fetched.key));
-      const isCopy = fetched !== undefined && this.#isCopied.has(fetched.read);
-      if (fetched !== undefined) {
-        this.#isCopied.set(fetched.read, isCopy);
-      }
-      return address === null || isCopy
+      const { key, json } = this.#options.encode(input);
+      return key === undefined
         ? (this.#primaryKeyEntry(position, json) ?? this.#generatedEntry(position, json))
-        : keyedEntry(position, address, json, fetched);
+        : keyedEntry(position, this.#options.locate(key), json);
     } catch (error) {
       if (!(
         error instanceof InvalidUrnError ||
@@ -223,7 +196,7 @@ class BulkLoad {
       )) {
         throw error;
       }
-      this.#fail(position, key, error);
+      this.#fail(position, givenKey(input), error);
       return null;
     }
   }
@@ -272,33 +245,17 @@ class BulkLoad {
     return written;
   }
 
-  /** Splits an input item into its key, if any, and its document. */
-  #splitInput(input: unknown): KeyedDocument {
-    const { keys } = this.#options;
-    if (!Array.isArray(input)) {
-      return splitKey(input as object, keys);
-    }
-    if (input.length !== 2) {
-      throw new ConfigurationError("each putMany item must be a document or a [key, document] pair");
-    }
-    const [key, document] = input as [DocumentKey, object];
-    // An undefined key in a pair is an error, not a request for a generated key.
-    const address = keys.locate(key);
-    return { key: keyText(address), address, document: stripSystemAttributes(document, key, keys) };
-  }
-
   #generatedEntry(position: number, json: string): Entry {
-    const address = this.#options.keys.locate(newUuid());
-    return { position, address, json, isGenerated: true, fetched: undefined, ifMatch: undefined };
+    const address = this.#options.locate(newUuid());
+    return { position, address, json, isGenerated: true, ifMatch: undefined };
   }
 
   /** The entry under the document's primary key; null if that is missing or invalid, which the server reports. */
   #primaryKeyEntry(position: number, json: string): Entry | null {
     const schema = this.#schema;
-    const key =
-      schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(new RawJson(json), schema);
+    const key = schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(json, schema);
     try {
-      return key === null ? null : keyedEntry(position, this.#options.keys.locate(key), json);
+      return key === null ? null : keyedEntry(position, this.#options.locate(key), json);
     } catch (error) {
       if (error instanceof InvalidUrnError) {
         return null;
@@ -312,9 +269,7 @@ class BulkLoad {
     await previous;
     if (
       this.#schema === undefined &&
-      entries.some((entry) =>
-        entry.fetched === undefined ? entry.isGenerated && isPrimaryKeyMismatch(errors.get(entry)) : errors.has(entry),
-      )
+      entries.some((entry) => entry.isGenerated && isPrimaryKeyMismatch(errors.get(entry)))
     ) {
       await this.#options.schema().then(
         (schema) => (this.#schema = schema),
@@ -323,29 +278,16 @@ class BulkLoad {
       );
     }
     const retries: Entry[] = [];
-    const ambiguous: Entry[] = [];
     for (const entry of entries) {
       const error = errors.get(entry);
-      const keyed =
-        error !== undefined && (entry.isGenerated || entry.fetched !== undefined)
-          ? this.#primaryKeyEntry(entry.position, entry.json)
-          : null;
+      const keyed = error !== undefined && entry.isGenerated ? this.#primaryKeyEntry(entry.position, entry.json) : null;
       const offered = entry.isGenerated ? offeredKey(error) : null;
       if (keyed !== null) {
         this.#repeated.add(keyed.address.urn.uuid);
         retries.push(keyed);
       } else if (offered !== null) {
         // The server has generated the key, so it must not replace a row.
-        retries.push({ ...keyedEntry(entry.position, this.#options.keys.locate(offered), entry.json), ifMatch: 0 });
-      } else if (entry.fetched !== undefined && error instanceof PreconditionFailedError) {
-        if (this.#isCopied.get(entry.fetched.read) === true) {
-          retries.push(this.#generatedEntry(entry.position, entry.json));
-        } else if (this.#options.keys.fetchedKeys.fillKeys === true) {
-          this.#repeated.add(entry.address.urn.uuid);
-          retries.push(keyedEntry(entry.position, entry.address, entry.json));
-        } else {
-          ambiguous.push(entry);
-        }
+        retries.push({ ...keyedEntry(entry.position, this.#options.locate(offered), entry.json), ifMatch: 0 });
       } else if (error === undefined && this.#repeated.has(entry.address.urn.uuid)) {
         // An earlier document with its key may have been written after it.
         retries.push(keyedEntry(entry.position, entry.address, entry.json));
@@ -358,26 +300,6 @@ class BulkLoad {
       for (const entry of retries) {
         this.#recordOutcome(entry, left.get(entry));
       }
-    }
-    if (ambiguous.length > 0) {
-      await this.#acceptUnchanged(ambiguous);
-    }
-  }
-
-  /** A fetched document that equals the stored one counts as written. One that differs may be meant as a copy. */
-  async #acceptUnchanged(entries: readonly Entry[]): Promise<void> {
-    let stored: string[] = [];
-    let failure: ThemisError = new ConfigurationError(AMBIGUOUS_WRITE);
-    try {
-      const documents = await this.#options.read(entries.map(({ address }) => address.urn.uuid));
-      stored = documents.map((document) =>
-        document === null ? "" : sortedMembers(encodeDocument(document, this.#options.keys.formats)),
-      );
-    } catch (error) {
-      failure = this.#stop(error) ?? failure;
-    }
-    for (const [index, entry] of entries.entries()) {
-      this.#recordOutcome(entry, stored[index] === sortedMembers(entry.json) ? undefined : failure);
     }
   }
 
@@ -425,7 +347,7 @@ class BulkLoad {
 
   #urnOf(key: string): string {
     try {
-      return this.#options.keys.locate(key).urn.toString();
+      return this.#options.locate(key).urn.toString();
     } catch {
       // The key itself is invalid.
       return key;
@@ -433,8 +355,10 @@ class BulkLoad {
   }
 }
 
-function sortedMembers(json: string): string {
-  return JSON.stringify([...membersOf(json)].sort());
+/** The key that an input item names, for the report of its failure; empty if there is none. */
+function givenKey(input: unknown): string {
+  const key: unknown = Array.isArray(input) ? input[0] : (input as { _key?: unknown } | null | undefined)?._key;
+  return typeof key === "string" || typeof key === "number" ? String(key) : "";
 }
 
 /** Whether an error reports that the key does not match the document's primary key. */

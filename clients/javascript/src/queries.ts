@@ -1,8 +1,8 @@
 /**
  * Runs AQL queries.
  *
- * A read-only query is retried if its response is lost. One that may write is never sent again once it may have
- * arrived, unless `retriesWriteQueries` gives it an idempotency key.
+ * A read-only query is retried if its response is lost. One that may write is retried under its idempotency key;
+ * without one, it is never sent again once it may have arrived.
  */
 
 import { queryAqlBody, queryAqlOptionNames, type QueryOptions as GeneratedQueryOptions } from "./_generated/methods.js";
@@ -23,6 +23,7 @@ import {
 } from "./calls.js";
 import type { Call, CallReply, ClientCore } from "./core.js";
 import { ApiError, TransportError } from "./errors.js";
+import { checkBound } from "./filters.js";
 import { encodeDocument, encodeStrict, RawJson } from "./json.js";
 import type { NamespaceOption, ReadOptions } from "./options.js";
 import { isObject } from "./shapes.js";
@@ -109,7 +110,7 @@ export async function query<T>(
   isRead = send === undefined && !WRITE_KEYWORD.test(text),
 ): Promise<QueryResult<T>> {
   const began = outlastsTimeout(core, text, options) ? undefined : core.runtime.clock();
-  const mayRerun = isRead && core.options.rerunsReads === true && options.cursor === undefined;
+  const mayRerun = isRead && options.cursor === undefined;
   const rows = new RowReader<T>(core, text, params, options, send);
   for (let reruns = 0; ; reruns++) {
     try {
@@ -147,7 +148,7 @@ export function runScript<T>(
     const key = mayWrite ? keyHeader(core, options.idempotencyKey) : {};
     const body = {
       query: text,
-      params: encodeParams(core, text, params),
+      params: encodeParams(text, params),
       namespace: namespaceOf(core, options.namespace),
       ...queryAqlBody({ ...options, batchSize: ROWS_MAX }),
     };
@@ -178,7 +179,7 @@ export async function explain(
 
 /** The JSON of the request that runs a query. */
 export function encodeQuery(core: ClientCore, text: string, params: QueryParams, options: QueryOptions): string {
-  return encodeStrict(omitUndefined(requestOf(core, text, params, options).parts.body ?? {}), core.options.formats);
+  return encodeStrict(omitUndefined(requestOf(core, text, params, options).parts.body ?? {}));
 }
 
 type ResultInfo = Omit<QueryResult, "results" | "cursor">;
@@ -282,11 +283,11 @@ export class RowReader<T> {
       this.#options,
     ));
     const { idempotencyKey } = this.#options;
-    const generatesKey = mayWrite && this.#core.options.retriesWriteQueries === true;
-    Object.assign(headers, keyHeader(this.#core, generatesKey ? idempotencyKey : (idempotencyKey ?? false)));
+    Object.assign(headers, keyHeader(this.#core, mayWrite ? idempotencyKey : (idempotencyKey ?? false)));
     const { queryAql } = OPERATIONS;
+    const hasKey = "Idempotency-Key" in headers;
     const overrides = mayWrite
-      ? { once: true, repeatable: false, outlastsTimeout: outlastsTimeout(this.#core, this.#text, this.#options) }
+      ? { once: !hasKey, repeatable: hasKey, outlastsTimeout: outlastsTimeout(this.#core, this.#text, this.#options) }
       : { operation: { ...queryAql, idempotent: true }, repeatable: true, anyReplica };
     return this.#invoke("queryAql", parts, { began, headers, ...overrides });
   }
@@ -316,7 +317,7 @@ function requestOf(
   const parts = {
     body: {
       query: text,
-      params: encodeParams(core, text, params),
+      params: encodeParams(text, params),
       namespace: namespaceOf(core, options.namespace),
       ...body,
       options: { ...(overrides as object), consistency, max_lag_ms: maxLagMs },
@@ -326,10 +327,10 @@ function requestOf(
 }
 
 /** Parameters may be documents, whose undefined fields are omitted, unless the query could use them as filters. */
-function encodeParams(core: ClientCore, text: string, params: QueryParams): QueryParams | RawJson {
+function encodeParams(text: string, params: QueryParams): QueryParams | RawJson {
   for (const [, after, before] of isObject(params) ? text.matchAll(RANGE_PARAMETER) : []) {
-    core.options.formats.checkBound(params[after ?? before ?? ""], WRITE_KEYWORD.test(text));
+    checkBound(params[after ?? before ?? ""]);
   }
   const isStrict = !isObject(params) || Object.values(params).includes(undefined) || MATCH_BY_EXAMPLE.test(text);
-  return isStrict ? params : new RawJson(encodeDocument(params, core.options.formats));
+  return isStrict ? params : new RawJson(encodeDocument(params));
 }

@@ -5,12 +5,7 @@
  * strings.
  */
 
-import type { SystemAttributes } from "./document_types.js";
 import { EncodingError } from "./errors.js";
-import type { FetchedKeys } from "./fetched_keys.js";
-import { isObject } from "./shapes.js";
-import { withKey, withOriginOf } from "./system_attributes.js";
-import type { Urn } from "./urn.js";
 import { invalidArgument } from "./validation.js";
 
 /** A schema of any library that follows Standard Schema, version 1. */
@@ -51,8 +46,6 @@ export interface SchemaPathPart {
 }
 
 const ISSUES_SHOWN = 3;
-/** Whether a schema accepts documents without a `_key`. */
-const hasOptionalKey = /* @__PURE__ */ new WeakMap<object, boolean>();
 
 /**
  * Parse a value, such as a query row, with a schema.
@@ -95,62 +88,6 @@ export async function parseDocument<T>(
   return document === null || schema === undefined
     ? (document as T | null)
     : readAs(document, schema, label.toString());
-}
-
-/** Like `parseDocument`, for the result of `get`. A handle with a type always fills the key. */
-export async function parseFetched<T>(
-  document: unknown,
-  schema: Schema<T> | undefined,
-  label: { toString(): string },
-  { fetchedKeys, collection, hasType = false }: { fetchedKeys: FetchedKeys; collection: string; hasType?: boolean },
-): Promise<T | null> {
-  if (document === null || schema === undefined) {
-    return document as T | null;
-  }
-  const fillKeys = hasType || fetchedKeys.fillKeys;
-  const parsed = withOriginOf(document, await readAs(document, schema, label.toString()));
-  fetchedKeys.recordExplicit(parsed);
-  if (fillKeys === true || !isObject(parsed) || !Object.prototype.propertyIsEnumerable.call(parsed, "_key")) {
-    return parsed;
-  }
-  if (!hasOptionalKey.has(schema)) {
-    hasOptionalKey.set(schema, (await schema["~standard"].validate({ ...document })).issues === undefined);
-  }
-  if (hasOptionalKey.get(schema) === false) {
-    return parsed;
-  }
-  const result: Record<string, unknown> = Object.isExtensible(parsed) ? parsed : { ...parsed };
-  if (fillKeys === false) {
-    delete result["_key"];
-  } else {
-    fetchedKeys.record(result, collection);
-  }
-  return (Object.isFrozen(parsed) ? Object.freeze(result) : result) as T;
-}
-
-/** Parses the document of an entity with the schema, if there is one. */
-export async function parseEntity<E extends { urn: Urn; name: string | null; version: number; doc: unknown }, T>(
-  entity: E,
-  schema: Schema<T> | undefined,
-): Promise<Omit<E, "doc"> & { doc: T }> {
-  const { urn, name, doc } = entity;
-  withKey(doc, name ?? urn.uuid, entity.version, urn);
-  if (schema === undefined) {
-    return entity as E & { doc: T };
-  }
-  return { ...entity, doc: withOriginOf(doc, await parseDocument(doc, schema, urn)) as T };
-}
-
-/** Parses a query row with the schema, if there is one. Its system attributes are kept, even by a strict schema. */
-export async function parseRow(row: unknown, schema: Schema<object> | undefined): Promise<unknown> {
-  if (schema === undefined) {
-    return row;
-  }
-  const { _key, _id, _rev, ...fields } = row as SystemAttributes;
-  Object.defineProperties(fields, { _id: { value: _id }, _rev: { value: _rev } });
-  const parsed = await readAs(withKey(fields, _key), schema, _id);
-  // Assigning keeps the class of a transformed value.
-  return Object.assign(parsed === fields || !Object.isExtensible(parsed) ? { ...parsed } : parsed, { _key, _id, _rev });
 }
 
 function pathPrefix({ path = [] }: SchemaIssue): string {

@@ -17,7 +17,7 @@ const SESSION_BYTES_MAX = 8000;
 
 const EPOCH = "_epoch";
 const FLOOR = "_floor";
-// Goes with every floor. Release 0.4 ignores the floor, but reads strongly for an epoch that it does not have.
+// Goes with every floor, so that a reader that ignores the floor reads strongly.
 const FLOOR_GUARD = `${EPOCH}:${String(Number.MAX_SAFE_INTEGER)}`;
 const SHARDS_MAX = 4096;
 const FOLDED_SHARDS = 64;
@@ -58,7 +58,7 @@ export class Session {
     });
     const epochs = entries.filter(([name]) => name === EPOCH);
     if (epochs.length === 1 && epochs[0]?.[1] === Number.MAX_SAFE_INTEGER) {
-      // In a token of release 0.4 the guard has replaced the real epoch. Only strong reads are safe then.
+      // A merge by greatest version has replaced the real epoch with the guard. Only strong reads are safe then.
       entries.push([EPOCH, Number.MAX_SAFE_INTEGER - 1]);
     }
     for (const entry of entries) {

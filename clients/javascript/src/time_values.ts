@@ -8,6 +8,7 @@ import { EncodingError } from "./errors.js";
 
 const DATE_OR_DATETIME =
   /^((?:\d{4}|[+-]\d{6})-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?)?(?:\[[^\]]+\])*$/;
+const UTC_MILLISECONDS = /^(?!0000)\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 const TIME = /^(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
 const DURATION = /^(-?)P(?=.)((?:-?\d+(?:\.\d{1,9})?[YMWD])*)(?:T((?:-?\d+(?:\.\d{1,9})?[HMS])+))?$/;
 const DURATION_PART = /(-?\d+)(?:\.(\d+))?(\w)/g;
@@ -22,8 +23,14 @@ export function timeJson(text: string): string | null {
   return stored === null ? durationSeconds(text) : `"${stored}"`;
 }
 
+/** The stored form of a valid Date, given its `toJSON`. That needs no parsing unless it was overridden. */
+export function storedDate(date: Date, json: string): string {
+  const text = finerInstant(date, json);
+  return UTC_MILLISECONDS.test(text) ? text : (storedDatetime(text) ?? text);
+}
+
 /** The stored form of an instant, a local datetime or a date; null for other text. */
-export function storedDatetime(text: string): string | null {
+function storedDatetime(text: string): string | null {
   const [, date, time, fraction = "", offset] = DATE_OR_DATETIME.exec(text) ?? [];
   if (date === undefined) {
     return null;

@@ -10,6 +10,9 @@ import { TokenTable } from "./placement.js";
 import { Endpoint } from "./transport/message.js";
 import type { Hash64 } from "./xxh64.js";
 
+/** The oldest release of the server that this SDK supports, as major and minor version. */
+const SERVER_RELEASE_MIN = [0, 7] as const;
+
 /** The location and health of a node. */
 export interface NodeLocation {
   readonly endpoint: Endpoint;
@@ -34,7 +37,8 @@ export interface ShardPlacement {
 /** One epoch of the topology, indexed. */
 export class TopologyView {
   readonly epoch: number;
-  /** Undefined for nodes before 0.2. */
+  /** Why this SDK cannot use the cluster; null if it can. */
+  readonly incompatibility: string | null;
   readonly clusterId: string | undefined;
   /** The ETag of the response. */
   readonly etag: string | undefined;
@@ -53,6 +57,7 @@ export class TopologyView {
    */
   constructor(topology: Topology, etag?: string, cached: TopologyView | null = null) {
     this.epoch = topology.epoch;
+    this.incompatibility = incompatibilityOf(topology.nodes);
     this.clusterId = topology.cluster_id;
     this.etag = etag;
     this.#byId = new Map(topology.nodes.map((node) => [node.node_id, locationOf(node)]));
@@ -112,4 +117,17 @@ function locationOf({ endpoint, datacenter, rack, state, health }: Node): NodeLo
     isDown: health === "down" || state === "down",
     isDegraded: health === "degraded",
   };
+}
+
+/** Names the first node that is too old. A version that does not parse passes. */
+function incompatibilityOf(nodes: readonly Node[]): string | null {
+  const [majorMin, minorMin] = SERVER_RELEASE_MIN;
+  const outdated = nodes.find(({ version }) => {
+    const [, major, minor] = /^(\d+)\.(\d+)/.exec(version) ?? [];
+    return Number(major) < majorMin || (Number(major) === majorMin && Number(minor) < minorMin);
+  });
+  return outdated === undefined
+    ? null
+    : `node ${outdated.node_id} runs ThemisDB ${outdated.version}, but this SDK needs ${SERVER_RELEASE_MIN.join(".")} ` +
+        "or later: upgrade the cluster, or use an SDK of its release";
 }

@@ -12,6 +12,7 @@ import type { Topology } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isHealth, isTopology } from "./_generated/shapes.js";
 import type { ClientCore } from "./core.js";
+import { ConfigurationError } from "./errors.js";
 import { describeError, warn } from "./hooks.js";
 import { newId } from "./ids.js";
 import { decodeJson, decodeUtf8 } from "./json.js";
@@ -33,6 +34,7 @@ export class TopologyLoader {
   #refreshing: Promise<void> | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #refreshedAt = -REFRESH_PAUSE_MS;
+  #refusal: string | null = null;
   /** The URLs of the nodes that are being verified. */
   readonly #verifying = new Set<string>();
 
@@ -71,8 +73,24 @@ export class TopologyLoader {
     }
   }
 
-  /** Installs a topology that a node returned. */
+  /** Whether a call must load the topology first. One that was refused is loaded again, in case of an upgrade. */
+  get isDue(): boolean {
+    return this.#refusal !== null || this.#core.router.needsTopology;
+  }
+
+  /** Throws ConfigurationError if the latest topology had a node that is too old for this SDK. */
+  checkVersions(): void {
+    if (this.#refusal !== null) {
+      throw new ConfigurationError(this.#refusal);
+    }
+  }
+
+  /** Installs a topology that a node returned, unless it has a node that is too old. */
   update(view: TopologyView, from: Endpoint): void {
+    this.#refusal = view.incompatibility;
+    if (this.#refusal !== null) {
+      return;
+    }
     const { router } = this.#core;
     if (router.install(view, from)) {
       router.recordEpoch(view.epoch);
@@ -214,6 +232,7 @@ export class TopologyLoader {
   /** Applies a topology response. Returns false if it was unusable. */
   #read(response: TransportResponse, from: Endpoint, cached: TopologyView | null): boolean {
     if (response.status === 304) {
+      this.#refusal = null;
       this.#verifyNewEndpoints();
       return true;
     }

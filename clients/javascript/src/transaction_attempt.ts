@@ -10,14 +10,14 @@
 import type { TransactionHandle, TransactionResult } from "./_generated/models.js";
 import { OPERATIONS } from "./_generated/operations.js";
 import { isSequenceValue, isTransactionResponse } from "./_generated/shapes.js";
-import type { Address, CollectionRef, DocumentKey } from "./addresses.js";
+import type { Address, CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
 import * as batch from "./batch.js";
 import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf } from "./calls.js";
 import { type ClientCore, perform } from "./core.js";
 import { type DocumentRequest, requestBody } from "./document_queries.js";
 import { withRowKeys } from "./primary_keys.js";
-import { type KeyContext, splitEncoded, splitKey, stripSystemAttributes, withKey } from "./system_attributes.js";
-import { formatEtags, getEncoded, type VersionMatch } from "./entities.js";
+import { keyText, withKey } from "./system_attributes.js";
+import { type Document, formatEtags, getEncoded, type VersionMatch } from "./entities.js";
 import {
   ApiError,
   ConfigurationError,
@@ -28,13 +28,13 @@ import {
 import { newUuid } from "./ids.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS } from "./json.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
-import type { CallOptions, NamespaceOption } from "./options.js";
+import type { CallOptions } from "./options.js";
 import { keyHalves } from "./placement.js";
 import { unhandledRejections } from "./platform.js";
 import type { QueryOptions, QueryParams, QueryResult } from "./queries.js";
 import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
 import { TransactionCatalog } from "./transaction_catalog.js";
-import { isLockTimeout, openSnapshot, release, reserve, Statement, refusesModes } from "./transaction_requests.js";
+import { isLockTimeout, openSnapshot, release, reserve, Statement } from "./transaction_requests.js";
 import { Urn } from "./urn.js";
 import { WatchedPromise } from "./watched_promise.js";
 
@@ -45,7 +45,7 @@ const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
 export interface AttemptOptions {
   readonly signal: AbortSignal | undefined;
   readonly readOnly: boolean;
-  readonly cascades: TransactionBuffer["cascades"];
+  readonly cascades: "immediate" | "deferred";
   /** Whether it belongs to `runTransaction`. */
   readonly isManaged: boolean;
   readonly reservation?: string | undefined;
@@ -54,14 +54,14 @@ export interface AttemptOptions {
 /** The state of one attempt, and its operations. */
 export class TransactionAttempt {
   readonly core: ClientCore;
+  readonly isManaged: boolean;
   readonly #options: CallOptions;
-  readonly #buffer = new TransactionBuffer();
+  readonly #buffer: TransactionBuffer;
   readonly #catalog: TransactionCatalog;
   readonly #running = new Set<Promise<unknown>>();
   /** Writes and statements whose outcome the application has not handled. */
   readonly #unhandled = new Set<Promise<unknown>>();
   readonly #readOnly: boolean;
-  readonly #isManaged: boolean;
   #reservation: string | undefined;
   #snapshot: Promise<string> | undefined;
   #conflict: TransactionConflictError | undefined;
@@ -72,9 +72,9 @@ export class TransactionAttempt {
   #commitError: unknown;
 
   constructor(core: ClientCore, { signal, readOnly, cascades, isManaged, reservation }: AttemptOptions) {
-    this.#buffer.cascades = cascades;
+    this.#buffer = new TransactionBuffer(cascades === "deferred");
     this.#readOnly = readOnly;
-    this.#isManaged = isManaged;
+    this.isManaged = isManaged;
     this.#reservation = reservation;
     this.core = core;
     this.#options = signal === undefined ? {} : { signal };
@@ -132,19 +132,19 @@ export class TransactionAttempt {
     }
     return this.#runStatement(async () => {
       const { kind, keys } = request;
-      const body = keys.length === 0 ? request.body : requestBody(request, (await this.#keys(collection, keys)).locate);
-      const model = body["upsert"] === true ? this.#catalog.newModel(collection) : undefined;
-      const encoded = `"${kind}":${encodeStrict(model === undefined ? body : { ...body, model }, this.core.options.formats)}`;
+      const body = keys.length === 0 ? request.body : requestBody(request, await this.#resolver(collection, keys));
+      const model = body["upsert"] === true ? await this.#catalog.modelToCreate(collection) : undefined;
+      const encoded = `"${kind}":${encodeStrict(model === undefined ? body : { ...body, model })}`;
       return new Statement(this.core, "", encoded, { ...this.#options, namespace: collection.namespace });
     });
   }
 
   /** Takes a number from a sequence, which is not part of the commit. */
-  nextValue(sequence: string, options: NamespaceOption): Promise<number> {
+  nextValue(sequence: string): Promise<number> {
     this.#checkWritable();
     return this.#after(Promise.resolve(), async () => {
       const parts = { path: { sequence } };
-      return (await invoke(this.core, "nextValue", isSequenceValue, { ...options, ...this.#options }, parts)).value;
+      return (await invoke(this.core, "nextValue", isSequenceValue, this.#options, parts)).value;
     });
   }
 
@@ -163,19 +163,19 @@ export class TransactionAttempt {
   }
 
   /** A new copy of the document, or null. */
-  get(collection: CollectionRef, key: DocumentKey): Promise<unknown> {
+  get(collection: CollectionRef, key: DocumentKey): Promise<Document | null> {
     if (this.#readOnly) {
-      return this.batchGet(collection, [key]).then(([document]) => document);
+      return this.batchGet(collection, [key]).then(([document]) => document ?? null);
     }
-    return this.#call(collection, [key], async ({ locate }) => {
+    return this.#call(collection, [key], async (locate) => {
       const address = locate(key);
       return this.#parsed(await this.#document(address), address);
     });
   }
 
   /** The documents in input order. Those not yet known are read as one batch. */
-  batchGet(collection: CollectionRef, input: readonly DocumentKey[]): Promise<unknown[]> {
-    return this.#call(collection, input, async ({ locate }) => {
+  batchGet(collection: CollectionRef, input: readonly DocumentKey[]): Promise<(Document | null)[]> {
+    return this.#call(collection, input, async (locate) => {
       const wanted = input.map((key) => locate(key));
       // A snapshot repeats its reads by itself, so they are neither kept nor limited.
       const buffer = this.#readOnly ? new TransactionBuffer() : this.#buffer;
@@ -185,13 +185,14 @@ export class TransactionAttempt {
         buffer.checkRoomToRead(unread.size);
       }
       const options = { ...this.#options, consistency: "strong" } as const;
-      const decimals = this.core.options.parseDecimal && { ...RAW_DECIMALS, within: DOCUMENT_FIELDS };
+      // The buffer holds text, which must keep all digits.
+      const decimals = { ...RAW_DECIMALS, within: DOCUMENT_FIELDS };
       const result = await batch.batchGet(this.core, () => locate, unread, options, snapshot, decimals);
       if (result.failed[0] !== undefined) {
         throw result.failed[0].error;
       }
       for (const { urn, name, version, doc } of result.ok) {
-        buffer.recordRead({ urn, name, version, document: encodeDocument(doc), isRounded: true });
+        buffer.recordRead({ urn, name, version, document: encodeDocument(doc) });
       }
       for (const urn of result.missing) {
         buffer.recordRead({ urn, version: 0, document: null });
@@ -211,14 +212,12 @@ export class TransactionAttempt {
   put(
     collection: CollectionRef,
     key: DocumentKey,
-    data: object,
+    document: string,
     ifMatch: VersionMatch | undefined,
     mustBeNew: boolean,
   ): Promise<void> {
-    const { system, document } = this.#encode(collection, data);
-    return this.#write(collection, [key], async (keys) => {
-      const address = keys.locate(key);
-      stripSystemAttributes(system, key, keys);
+    return this.#write(collection, [key], async (locate) => {
+      const address = locate(key);
       await this.#requireVersion(address, ifMatch);
       if (mustBeNew && (await this.#isTaken(address))) {
         throw this.#buffer.preconditionFailed(address, "already exists");
@@ -228,20 +227,14 @@ export class TransactionAttempt {
     });
   }
 
-  /** Buffers the creation of an entity, and returns its key. With `replaces`, its primary key may exist. */
-  insert(collection: CollectionRef, data: object, replaces = false): Promise<string> {
-    const { system, document } = this.#encode(collection, data);
-    const fetched = this.core.options.fetchedKeys.find(data, collection.name);
-    return this.#write(collection, [], async (keys) => {
-      // If a fetched key is taken, a row may have another primary key, and a copy gets a new key.
-      const isFree = fetched !== undefined && !(await this.#isTaken(keys.locate(fetched.key)));
-      const ownKey =
-        (isFree ? fetched.key : splitKey(system, keys).key) ?? (await this.#catalog.primaryKey(collection, document));
+  /** Buffers a document that names no key, and returns the key that it gets. With `replaces`, its primary key may exist. */
+  insert(collection: CollectionRef, document: string, replaces = false): Promise<string> {
+    return this.#write(collection, [], async (locate) => {
+      const ownKey = await this.#catalog.primaryKey(collection, document);
       const generated = ownKey === null ? await this.#catalog.generatedKey(collection, document) : null;
-      const explicitKey =
-        ownKey ?? generated ?? (fetched === undefined || fetched.relation === "copy" ? null : fetched.key);
-      const address = keys.locate(explicitKey ?? newUuid());
-      const key = address.name ?? address.urn.uuid;
+      const explicitKey = ownKey ?? generated;
+      const address = locate(explicitKey ?? newUuid());
+      const key = keyText(address);
       if (replaces && generated === null) {
         await this.#validatePatch(address);
       } else if (explicitKey !== null && (await this.#isTaken(address))) {
@@ -256,39 +249,23 @@ export class TransactionAttempt {
   patch(
     collection: CollectionRef,
     key: DocumentKey,
-    changes: object,
+    changes: string,
     ifMatch: VersionMatch | undefined,
   ): Promise<void> {
-    const { system, document } = this.#encode(collection, changes);
-    return this.#write(collection, [key], async (keys) => {
-      const address = keys.locate(key);
-      stripSystemAttributes(system, key, keys);
+    return this.#write(collection, [key], async (locate) => {
+      const address = locate(key);
       await this.#requireVersion(address, ifMatch);
-      while (!this.#buffer.patch(address, document)) {
+      while (!this.#buffer.patch(address, changes)) {
         await this.#read(address.urn);
       }
     });
   }
 
-  /** Buffers a delete. */
-  delete(collection: CollectionRef, key: DocumentKey, ifMatch: VersionMatch | undefined): Promise<void> {
-    return this.#write(collection, [key], async ({ locate }) => {
-      const address = locate(key);
-      await this.#requireVersion(address, ifMatch);
-      await this.#validatePatch(address);
-      this.#buffer.delete(address);
-    });
-  }
-
   /** Buffers deletes, and returns how many of the entities exist. That counts as a read of them. */
-  deleteExisting(
-    collection: CollectionRef,
-    keys: readonly DocumentKey[],
-    ifMatch: VersionMatch | undefined,
-  ): Promise<number> {
+  delete(collection: CollectionRef, keys: readonly DocumentKey[], ifMatch: VersionMatch | undefined): Promise<number> {
     this.#checkWritable();
     const read = this.batchGet(collection, keys);
-    return this.#write(collection, keys, async ({ locate }) => {
+    return this.#write(collection, keys, async (locate) => {
       await read;
       let count = 0;
       for (const address of keys.map((key) => locate(key))) {
@@ -304,7 +281,7 @@ export class TransactionAttempt {
 
   /** The `_key` that a key in any of its forms stands for. */
   keyOf(collection: CollectionRef, key: DocumentKey): Promise<string> {
-    return this.#call(collection, [key], ({ locate }) => Promise.resolve(this.#buffer.keyOf(locate(key))));
+    return this.#call(collection, [key], (locate) => Promise.resolve(this.#buffer.keyOf(locate(key))));
   }
 
   /** Ends the attempt, waits for calls that are still running, and sends the writes with the versions that were read. */
@@ -313,13 +290,13 @@ export class TransactionAttempt {
     this.end();
     await this.#finishCalls();
     const buffer = this.#buffer;
-    const operations = buffer.operations();
+    const [operations, mode] = [buffer.operations(), buffer.mode()];
     // A lone read is serializable at its own instant. Only a single attempt promises to report that it is stale.
-    if (this.#isManaged && !buffer.hasWrites && !buffer.mayBeInconsistent) {
+    if (this.isManaged && !buffer.hasWrites && !buffer.mayBeInconsistent) {
       return;
     }
     try {
-      await this.#commit(operations);
+      await this.#send(mode === "sequential" ? buffer.steps() : operations, keyHeader(this.core, undefined), mode);
     } catch (error) {
       this.#commitError = error;
       this.#catalog.recordError(error);
@@ -407,20 +384,6 @@ export class TransactionAttempt {
     return (this.#snapshot ??= openSnapshot(this.core, this.#options));
   }
 
-  async #commit(operations: readonly CommitOperation[]): Promise<void> {
-    const key = keyHeader(this.core, undefined);
-    const mode = this.#buffer.mode();
-    try {
-      await this.#send(mode === "sequential" || mode === "auto" ? this.#buffer.steps() : operations, key, mode);
-    } catch (error) {
-      if (!refusesModes(error) || this.#buffer.cascades === "immediate") {
-        throw error;
-      }
-      // Older nodes get the net writes, which cascade at the commit.
-      await this.#send(operations, key);
-    }
-  }
-
   async #send(
     operations: readonly CommitOperation[],
     key: Readonly<Record<string, string>>,
@@ -468,7 +431,7 @@ export class TransactionAttempt {
 
   #checkOpen(): void {
     if (!this.#isOpen) {
-      throw new TransactionEndedError("the transaction has ended: use it only until it is committed or discarded");
+      throw new TransactionEndedError("the transaction has ended: use it only until it is committed or rolled back");
     }
   }
 
@@ -476,9 +439,9 @@ export class TransactionAttempt {
   #call<T>(
     collection: CollectionRef,
     input: readonly DocumentKey[],
-    run: (keys: KeyContext) => Promise<T>,
+    run: (locate: KeyResolver) => Promise<T>,
   ): Promise<T> {
-    return this.#after(this.#lastWrite, async () => run(await this.#keys(collection, input)));
+    return this.#after(this.#lastWrite, async () => run(await this.#resolver(collection, input)));
   }
 
   #after<T>(earlier: Promise<unknown>, run: () => Promise<T>): Promise<T> {
@@ -499,7 +462,7 @@ export class TransactionAttempt {
   #write<T>(
     collection: CollectionRef,
     input: readonly DocumentKey[],
-    run: (keys: KeyContext) => Promise<T>,
+    run: (locate: KeyResolver) => Promise<T>,
   ): Promise<T> {
     this.#checkWritable();
     const call = this.#call(collection, input, run);
@@ -508,29 +471,14 @@ export class TransactionAttempt {
     return call;
   }
 
-  async #keys(collection: CollectionRef, input: readonly DocumentKey[]): Promise<KeyContext> {
-    const { namespace, name } = collection;
+  async #resolver(collection: CollectionRef, input: readonly DocumentKey[]): Promise<KeyResolver> {
     const model = await this.#catalog.model(collection);
-    const { formats, fetchedKeys } = this.core.options;
-    return withRowKeys(this.core, { model, namespace, name }, input, this.#options, (locate) => ({
-      collection: name,
-      locate,
-      formats,
-      fetchedKeys,
-    }));
+    return withRowKeys(this.core, { ...collection, model }, input, this.#options, (locate) => locate);
   }
 
-  /** Encodes at once, since the caller may change the object afterwards, and takes the system attributes out. */
-  #encode(collection: CollectionRef, data: object): { system: object; document: string } {
-    const { system, document } = splitEncoded(encodeDocument(data, this.core.options.formats));
-    const isFetched = this.core.options.fetchedKeys.find(data, collection.name) !== undefined;
-    return { system: isFetched ? {} : system, document };
-  }
-
-  #parsed(document: string | null, address: Address, buffer = this.#buffer): unknown {
-    const parsed =
-      document === null ? null : decodeJson(document, this.core.options.integers, decimalsIn(this.core, null));
-    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn), address.urn);
+  #parsed(document: string | null, address: Address, buffer = this.#buffer): Document | null {
+    const parsed = document === null ? null : (decodeJson(document, decimalsIn(this.core, null)) as Document);
+    return withKey(parsed, buffer.keyOf(address), buffer.version(address.urn));
   }
 
   async #read(urn: Urn): Promise<void> {
@@ -551,19 +499,13 @@ export class TransactionAttempt {
     if ((await this.#document(address)) !== null && buffer.mayHideCascades && buffer.mode() !== "collapsed") {
       try {
         const removed = await this.#send(buffer.steps(), keyHeader(this.core, undefined), "preview");
-        const isFreed = removed.some(({ urn }) => urn === String(address.urn));
-        if (removed.length > 0 && !isFreed && buffer.cascades === undefined) {
-          return true; // taken under either timing, so the choice stays open
-        }
         for (const { urn, version } of removed) {
           buffer.recordCascade(Urn.parse(urn), version);
         }
       } catch (error) {
-        if (!refusesModes(error)) {
-          // The commit would fail in the same way.
-          this.#commitError = error;
-          throw error;
-        }
+        // The commit would fail in the same way.
+        this.#commitError = error;
+        throw error;
       }
       buffer.mayHideCascades = false;
     }

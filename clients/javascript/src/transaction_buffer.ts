@@ -25,8 +25,6 @@ export interface Read {
   readonly version: number;
   readonly document: string | null;
   readonly name?: string | null;
-  /** Whether the document was parsed and encoded again, which may have rounded its numbers. */
-  readonly isRounded?: boolean;
 }
 
 /** A write produced by a statement. */
@@ -58,9 +56,11 @@ export class TransactionBuffer {
   /** The read sets of statements, in the server's opaque form. */
   readonly statementReads = new Set<string>();
   readCount = 0;
-  /** If the caller chose none, it becomes immediate once the transaction can have observed a cascade. */
-  cascades: "immediate" | "deferred" | undefined;
-  #writesAfterDelete = false;
+  readonly #defersCascades: boolean;
+
+  constructor(defersCascades = false) {
+    this.#defersCascades = defersCascades;
+  }
 
   /** Whether anything was written. */
   get hasWrites(): boolean {
@@ -96,12 +96,8 @@ export class TransactionBuffer {
 
   /** Records a read. Of several reads of one entity the first counts, so that reads are repeatable. */
   recordRead(read: Read): void {
-    const first = this.#reads.get(String(read.urn));
-    if (first === undefined) {
+    if (!this.#reads.has(String(read.urn))) {
       this.#reads.set(String(read.urn), read);
-    } else if (first.isRounded === true && read.isRounded !== true) {
-      // If the version has changed the commit fails, so rounded numbers are never written.
-      this.#reads.set(String(read.urn), first.version === read.version ? read : { ...first, isRounded: false });
     }
   }
 
@@ -131,7 +127,6 @@ export class TransactionBuffer {
 
   /** Records that the steps so far remove an entity, provided that it keeps its version. */
   recordCascade(urn: Urn, version: number): void {
-    this.cascades = "immediate";
     this.#reads.set(String(urn), { urn, version: this.version(urn) ?? version, document: null });
     const write = this.#writes.get(String(urn));
     if (write !== undefined) {
@@ -182,7 +177,7 @@ export class TransactionBuffer {
         return true;
       }
     }
-    if (current === undefined || (this.isPatched(urn) && this.#reads.get(String(urn))?.isRounded === true)) {
+    if (current === undefined) {
       return false;
     }
     this.#store(address, "put", applyPatch(current, changes), changes);
@@ -198,16 +193,13 @@ export class TransactionBuffer {
     return [...Array.from(this.#writes.values(), (write) => this.#operation(write.urn, write)), ...checks];
   }
 
-  /** The mode of the commit: `steps` are sent as sequential or auto, `operations` otherwise. */
-  mode(): "sequential" | "auto" | "collapsed" | undefined {
-    if (!this.#dependsOnOrder || this.cascades === "deferred") {
+  /** The mode of the commit: `steps` are sent as sequential, `operations` otherwise. */
+  mode(): "sequential" | "collapsed" | undefined {
+    if (!this.#dependsOnOrder || this.#defersCascades) {
       return undefined;
     }
     const count = this.#steps.length + this.#unwritten().length;
-    if (count > OPERATIONS_MAX || this.#stepBytes > BYTES_MAX) {
-      return "collapsed";
-    }
-    return this.cascades === undefined && this.#writesAfterDelete ? "auto" : "sequential";
+    return count > OPERATIONS_MAX || this.#stepBytes > BYTES_MAX ? "collapsed" : "sequential";
   }
 
   /** Every write in the order made, then a check for each entity that was only read. */
@@ -217,7 +209,7 @@ export class TransactionBuffer {
 
   /** The writes that a statement must see: the name of those that a node has cached, and the others. */
   writes(): { writeSet: string | undefined; operations: CommitOperation[] } {
-    if (this.cascades === "deferred" && this.#dependsOnOrder) {
+    if (this.#defersCascades && this.#dependsOnOrder) {
       const deletesLast = [...this.#writes.values()].sort(
         (a, b) => Number(a.op === "delete") - Number(b.op === "delete"),
       );
@@ -231,7 +223,6 @@ export class TransactionBuffer {
 
   /** Records the name under which a node has cached all writes so far, or that none has. */
   recordWriteSet(name: string | undefined): void {
-    this.cascades ??= "immediate";
     this.#cached = name === undefined ? undefined : { name, count: this.#steps.length };
   }
 
@@ -315,8 +306,7 @@ export class TransactionBuffer {
       this.#steps.push(step);
     }
     this.#stepBytes += step.bytes;
-    this.mayHideCascades ||= step.op === "delete" && this.cascades !== "deferred";
-    this.#writesAfterDelete ||= this.#hasDelete && step.op !== "delete";
+    this.mayHideCascades ||= step.op === "delete" && !this.#defersCascades;
     this.#hasDelete ||= step.op === "delete";
     this.#dependsOnOrder ||= this.#hasDelete && this.#stepBytes > 0;
   }

@@ -4,7 +4,6 @@ import type { CollectionSchema } from "./_generated/models.js";
 import { type CollectionRef, DEFAULT_MODEL, findModel } from "./addresses.js";
 import type { ClientCore } from "./core.js";
 import { ModelMismatchError } from "./errors.js";
-import { RawJson } from "./json.js";
 import type { CallOptions } from "./options.js";
 import { generateKey, primaryKeyOf, primaryKeySchema } from "./primary_keys.js";
 
@@ -26,17 +25,17 @@ export class TransactionCatalog {
 
   /** The model that a collection has, or will have. */
   async model(collection: CollectionRef): Promise<string> {
-    return collection.model ?? (await this.#storedModel(collection)) ?? this.newModel(collection) ?? DEFAULT_MODEL;
+    return (await this.#storedModel(collection)) ?? this.#newModel(collection) ?? DEFAULT_MODEL;
   }
 
-  /** The model that was chosen for a missing collection. */
-  newModel(collection: CollectionRef): string | undefined {
-    return this.#newModels.get(labelOf(collection));
+  /** The model that was chosen for a collection, if it is missing. */
+  async modelToCreate(collection: CollectionRef): Promise<string | undefined> {
+    return (await this.#storedModel(collection)) === null ? this.#newModel(collection) : undefined;
   }
 
   /** Makes a missing collection one of edges, if `adopt` agrees. Only the first call for a collection counts. */
   async preferGraph(collection: CollectionRef, adopt: (model: string) => boolean): Promise<void> {
-    if ((await this.#storedModel(collection)) === null && this.newModel(collection) === undefined) {
+    if ((await this.#storedModel(collection)) === null && this.#newModel(collection) === undefined) {
       this.#newModels.set(labelOf(collection), adopt("graph") ? "graph" : DEFAULT_MODEL);
     }
   }
@@ -48,13 +47,13 @@ export class TransactionCatalog {
       schema = await primaryKeySchema(this.#core, collection, this.#options);
       this.#schemas.set(labelOf(collection), schema);
     }
-    return schema === null ? null : primaryKeyOf(new RawJson(document), schema);
+    return schema === null ? null : primaryKeyOf(document, schema);
   }
 
   /** A new key for a row that `primaryKey` has found incomplete; null unless its schema generates the rest. */
   async generatedKey(collection: CollectionRef, document: string): Promise<string | null> {
     const schema = this.#schemas.get(labelOf(collection)) ?? null;
-    return schema && generateKey(this.#core, collection.namespace, new RawJson(document), schema, this.#options);
+    return schema && generateKey(this.#core, collection.namespace, document, schema, this.#options);
   }
 
   /** Clears the client's cache if an error shows that a collection was recreated with another model. */
@@ -69,6 +68,10 @@ export class TransactionCatalog {
     // If a lookup fails, the error that has led to it is more useful.
     const models = await Promise.all(this.#missing.map((collection) => this.#lookUp(collection).catch(() => null)));
     return models.some((model) => model !== null);
+  }
+
+  #newModel(collection: CollectionRef): string | undefined {
+    return this.#newModels.get(labelOf(collection)) ?? collection.model;
   }
 
   #storedModel(collection: CollectionRef): Promise<string | null> {

@@ -2,7 +2,7 @@
 
 import type { TransactionEffects, TransactionHandle, TransactionRetry } from "./_generated/models.js";
 import { isTransactionEffects, isTransactionHandle } from "./_generated/shapes.js";
-import { decodeReply, invoke, invokeRaw, namespaceOf, withUpgradeHint } from "./calls.js";
+import { decodeReply, invoke, invokeRaw, namespaceOf } from "./calls.js";
 import type { CallReply, ClientCore } from "./core.js";
 import { ApiError, ThemisError } from "./errors.js";
 import { decodeUtf8 } from "./json.js";
@@ -76,7 +76,7 @@ export class Statement {
       if (error instanceof ApiError && typeof error.problem["reads"] === "string") {
         buffer?.statementReads.add(error.problem["reads"]);
       }
-      throw withUpgradeHint(error, "a query in a transaction");
+      throw error;
     }
   }
 }
@@ -86,12 +86,8 @@ export async function openSnapshot(core: ClientCore, options: CallOptions): Prom
   const { namespace } = core.options;
   const hasToken = (value: unknown): value is { token: string } =>
     isTransactionHandle(value) && value.token !== undefined;
-  try {
-    return (await invoke(core, "beginTransaction", hasToken, options, { body: { read_only: true } }, { namespace }))
-      .token;
-  } catch (error) {
-    throw withUpgradeHint(error, "a read-only transaction");
-  }
+  const parts = { body: { read_only: true } };
+  return (await invoke(core, "beginTransaction", hasToken, options, parts, { namespace })).token;
 }
 
 /** Reserves what the last attempt used. There is no token if that fails: a rerun is correct without it. */
@@ -150,15 +146,6 @@ function ignoreSdkError(error: unknown): undefined {
   if (!(error instanceof ThemisError)) {
     throw error;
   }
-}
-
-/** Whether the cluster is too old for the mode of a commit. */
-export function refusesModes(error: unknown): boolean {
-  return (
-    error instanceof ApiError &&
-    error.code === "invalid_body" &&
-    (error.detail.includes("member 'mode'") || error.problem["pointer"] === "/mode")
-  );
 }
 
 /** Whether a request gave up waiting for another transaction. */

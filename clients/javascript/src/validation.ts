@@ -176,3 +176,11 @@ export function checkIdempotencyKey(key: string): string {
   }
   return key;
 }
+
+/** Copies the keys of a call. A string would be iterated character by character. */
+export function checkKeys<K>(keys: Iterable<K>): K[] {
+  if (Object(keys) !== keys || !(Symbol.iterator in Object(keys))) {
+    throw invalidArgument("keys", "an array or another iterable", keys);
+  }
+  return [...keys];
+}

@@ -41,9 +41,9 @@ test("only reads are grouped by leader, and results keep input order", async (t)
 
 test("unordered writes are grouped by leader unless they may be repeated", async (t) => {
   const cluster = await serve(t, 3);
-  const users = connect(t, cluster.urls).collection("users");
-  await users.batchPut(empty(newUuids(60)), { ordered: false, idempotencyKey: "mine" });
-  assert.equal((await users.putMany(empty(newUuids(1200)))).written, 1200);
+  const client = connect(t, cluster.urls);
+  await client.batchPut("document", "users", empty(newUuids(60)), { ordered: false, idempotencyKey: "mine" });
+  assert.equal(await client.collection("users").putMany(empty(newUuids(1200))), 1200);
   const [, , ...grouped] = cluster.requests();
   assert.deepEqual(grouped.map(({ node }) => node).sort(), [0, 1, 2]);
 });

@@ -101,12 +101,9 @@ const TESTS = {
     same((await client.topology()).tokens.length > 0, true);
   },
   "integers beyond 2^53-1": async () => {
-    const exact = new ThemisClient({ endpoints: [endpoint], namespace, integers: "bigint" });
     const uuid = newUuid();
-    await exact.put("document", "numbers", uuid, { n: 9007199254740993n });
-    same(String((await exact.get("document", "numbers", uuid)).n), "9007199254740993");
-    same((await client.get("document", "numbers", uuid)).n, 9007199254740992);
-    await exact.close();
+    await client.put("document", "numbers", uuid, { n: 9007199254740993n });
+    same(String((await client.get("document", "numbers", uuid)).n), "9007199254740993");
   },
   "a call is aborted": async () => {
     const hanging = new ThemisClient({ endpoints: [silent] });

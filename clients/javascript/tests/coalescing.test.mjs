@@ -132,7 +132,7 @@ test("only calls with the same credentials share a request", async (t) => {
   assert.deepEqual(await nextTwo(), ["a,c", "b"]);
 });
 
-test("an older node gets no batch", async (t) => {
+test("a node that announces no limit gets no batch", async (t) => {
   const { call, nextTwo } = await start(t, {});
   call("a");
   call("b");

@@ -5,15 +5,17 @@ import { test } from "node:test";
 import { inspect } from "node:util";
 import {
   ConfigurationError,
+  DuplicateKeyError,
   EncodingError,
   InvalidUrnError,
   keyOf,
-  PreconditionFailedError,
+  NOT_MODIFIED,
   PutManyError,
   readAs,
   Urn,
 } from "../dist/esm/index.js";
 import { connect, newUuid, serve } from "./connect.mjs";
+import { collect, fieldsOf } from "./databases.mjs";
 import { itemError } from "./scripted_server.mjs";
 
 const urn = (key) => new Urn("document", "default", "users", keyOf(key).uuid).toString();
@@ -25,14 +27,6 @@ async function open(t, options = {}) {
   return { server, client, users: client.collection("users") };
 }
 
-async function all(iterable) {
-  const found = [];
-  for await (const item of iterable) {
-    found.push(item);
-  }
-  return found;
-}
-
 const failureOf = (promise) =>
   promise.then(
     () => assert.fail("it did not fail"),
@@ -42,56 +36,56 @@ const failureOf = (promise) =>
     },
   );
 
-test("a handle supports the client's entity operations", async (t) => {
-  const { client, users } = await open(t);
+test("a handle and the flat calls reach the same entities", async (t) => {
+  const { server, client, users } = await open(t);
   assert.deepEqual([await users.count(), await users.get("alice")], [0, null]);
-  assert.equal((await users.put("alice", { name: "Alice" })).urn.toString(), urn("alice"));
-  assert.deepEqual(await users.get("alice"), await client.get("document", "users", "alice"));
-  const key = await users.insert({ name: "Bob" });
+  const { rev } = await users.put("alice", { name: "Alice" });
+  assert.deepEqual([...server.store.keys()], [urn("alice")]);
+  const { version, doc } = await users.getEntity("alice");
+  assert.deepEqual([String(version), doc], [rev, await users.get("alice")]);
+  assert.equal(await users.getEntity("alice", { ifNoneMatch: rev }), NOT_MODIFIED);
+  const { key } = await users.insert({ name: "Bob" });
   await users.patch("alice", { name: "Alicia" });
   assert.equal(await users.count(), 2);
-  const found = new Map((await all(users)).map(({ _key, ...user }) => [_key, user]));
-  assert.deepEqual(found.get(key), { name: "Bob" });
-  assert.deepEqual(found.get(keyOf("alice").uuid), { name: "Alicia" });
-  assert.ok((await users.delete("alice")).version);
-  assert.equal(await users.delete("alice"), null);
-  assert.equal(inspect(users), "<CollectionHandle users model=document namespace=default>");
+  const found = await client.batchGet("document", "users", [key, "alice"]);
+  assert.deepEqual([...found], [{ name: "Bob" }, { name: "Alicia" }]);
+  assert.deepEqual([await users.delete("alice"), await users.delete("alice")], [true, false]);
+  await assert.rejects(users.getMany("alice"), /keys must be an array/);
 });
 
 test("a handle has its own model and namespace", async (t) => {
-  const { client } = await open(t, { namespace: "shop" });
-  const place = async (options) => (await client.collection("rows", options).put("1", {})).urn.toString().slice(0, -37);
-  assert.equal(await place({ model: "relational" }), "urn:themis:relational:shop:rows");
-  assert.equal(await place({ namespace: "old" }), "urn:themis:document:old:rows");
+  const { server, client } = await open(t, { namespace: "shop" });
+  await client.collection("rows", { model: "relational" }).put("1", {});
+  await client.collection("rows", { namespace: "old" }).put("1", {});
+  assert.deepEqual(
+    [...server.store.keys()].map((text) => text.slice(0, -37)),
+    ["urn:themis:relational:shop:rows", "urn:themis:document:old:rows"],
+  );
   assert.throws(() => client.collection("no collection"), InvalidUrnError);
 });
 
-test("a missing collection is empty, but one dropped during iteration is an error", async (t) => {
-  const { server, users } = await open(t);
+test("a collection that is dropped during a listing is an error", async (t) => {
+  const { server, client, users } = await open(t);
   const path = "/namespaces/default/collections/users/entities";
-  server.faults = [{ action: "status", path, status: 404, code: "collection_not_found", retryable: false }];
-  assert.deepEqual(await all(users), []);
   await users.putMany(Array.from({ length: 501 }, () => ({})));
   server.faults = [{ action: "status", path, status: 404, code: "collection_not_found", retryable: false, skip: 1 }];
-  await assert.rejects(all(users), { name: "CollectionNotFoundError" });
+  await assert.rejects(collect(client.iterate("users")), { name: "CollectionNotFoundError" });
 });
 
 test("a document with system attributes can be written back", async (t) => {
   const { server, users } = await open(t);
   await users.put("alice", { age: 30 });
-  for (const user of await all(users)) {
-    await users.put(user._key, { ...user, _id: "users/alice", _rev: "17", age: 31 });
-    await users.patch("alice", { ...user, age: 32 });
-  }
+  const user = await users.get("alice");
+  await users.put(user._key, { ...user, _id: "users/alice", _rev: "17", age: 31 });
+  await users.patch("alice", { ...user, age: 32 });
   assert.deepEqual(stored(server), [{ age: 32 }]);
-  await assert.rejects(users.put("bob", { _key: "alice" }), /key alice does not match the target key bob/);
 });
 
 test("insert uses the document's _key", async (t) => {
-  const { users } = await open(t);
-  assert.equal(await users.insert({ _key: "alice", age: 30 }), "alice");
-  await assert.rejects(users.insert({ _id: "users/alice", age: 31 }), PreconditionFailedError);
-  assert.deepEqual(await users.get("alice"), { age: 30 });
+  const { server, users } = await open(t);
+  assert.equal((await users.insert({ _key: "alice", age: 30 })).key, "alice");
+  await assert.rejects(users.insert({ _id: "users/alice", age: 31 }), DuplicateKeyError);
+  assert.deepEqual(stored(server), [{ age: 30 }]);
 });
 
 test("putMany streams sync and async iterables with bounded read-ahead", async (t) => {
@@ -108,10 +102,9 @@ test("putMany streams sync and async iterables with bounded read-ahead", async (
       yield user;
     }
   }
-  const done = await users.putMany(generated());
-  assert.deepEqual([done.written, done.keys], [9500, Array.from({ length: 9500 }, (_, n) => `user-${n}`)]);
-  assert.equal(inspect(done), "<PutManyResult: 9,500 written>");
-  assert.deepEqual(await users.get("user-7"), { n: 7 });
+  assert.equal(await users.putMany(generated()), 9500);
+  assert.deepEqual([...server.store.keys()].sort(), Array.from({ length: 9500 }, (_, n) => urn(`user-${n}`)).sort());
+  assert.equal((await users.get("user-7")).n, 7);
   assert.ok(Math.max(...lead) <= 3000, "two batches in flight, and one being filled");
   const sizes = server.requests().flatMap(({ target, body }) => {
     return target === "/batch/put" ? JSON.parse(body).items.length : [];
@@ -121,11 +114,11 @@ test("putMany streams sync and async iterables with bounded read-ahead", async (
     yield { n: 1 };
     yield Promise.resolve(["x", { n: 2 }]);
   }
-  assert.equal((await users.putMany(rows())).keys[1], "x");
+  assert.deepEqual([await users.putMany(rows()), (await users.get("x")).n], [2, 2]);
 });
 
 test("putMany accepts keys from objects, maps, _key and _id", async (t) => {
-  const { users } = await open(t);
+  const { server, users } = await open(t);
   const uuid = newUuid();
   class User {
     constructor(key, age) {
@@ -135,14 +128,15 @@ test("putMany accepts keys from objects, maps, _key and _id", async (t) => {
       return { _key: this.key, age: this.age };
     }
   }
-  assert.deepEqual((await users.putMany({ a: { n: 1 }, b: { n: 2 } })).keys, ["a", "b"]);
-  assert.deepEqual((await users.putMany(new Map([["users/c", {}]]))).keys, ["c"]);
+  await users.putMany({ a: { n: 1 }, b: { n: 2 } });
+  await users.putMany(new Map([["users/c", {}]]));
   const named = [{ _key: uuid.toUpperCase(), _id: "old/x", _rev: "1" }, { _id: "users/d" }, new User("e", 5), { n: 6 }];
-  const { keys } = await users.putMany(named);
-  assert.deepEqual(keys.slice(0, 3), [uuid, "d", "e"]);
-  assert.match(keys[3], /^[0-9a-f]{8}-[0-9a-f]{4}-4/);
-  assert.deepEqual([await users.get("e"), await users.get(keys[3])], [{ age: 5 }, { n: 6 }]);
-  assert.equal((await users.putMany([])).written, 0);
+  await users.putMany(named);
+  const urns = [...server.store.keys()];
+  assert.deepEqual(urns.slice(0, 6), ["a", "b", "c", uuid, "d", "e"].map(urn));
+  assert.match(urns[6], /:[0-9a-f]{8}-[0-9a-f]{4}-4/);
+  assert.deepEqual(stored(server), [{ n: 1 }, { n: 2 }, {}, {}, {}, { age: 5 }, { n: 6 }]);
+  assert.equal(await users.putMany([]), 0);
 });
 
 test("putMany reports all failures at the end", async (t) => {
@@ -157,23 +151,23 @@ test("putMany reports all failures at the end", async (t) => {
     error.failures.map(({ index, key }) => [index, key]),
     [[7, "user-7"], [8, ""], [1500, "user-1500"]], // prettier-ignore
   );
-  assert.match(error.message, /number 9: _id must belong to the collection users, got "planes\/N1"/);
+  assert.match(error.message, /number 9: .*must not contain a slash/);
   assert.match(error.message, /user-1500: 413 document_too_large: scripted$/);
   assert.ok(error.failures[0].error instanceof EncodingError);
   const { written, keys } = error.written;
+  assert.deepEqual([inspect(error.written), keys[7]], ["<PutManyResult: 2,997 written>", "user-9"]);
   assert.deepEqual([error.failed, error.asked, written, keys.length, server.store.size], [3, 3000, 2997, 2997, 2997]);
 });
 
 test("an invalid item is reported without blocking the others", async (t) => {
   const { server, users } = await open(t);
   for (const [item, why] of [
-    [{ _key: 17 }, /_key must be a string, got number/],
+    [{ _key: 1.5 }, /must be a string, got number/],
     [{ _key: "a/b" }, /must not contain a slash/],
     [[null, {}], /must be a string, got object/],
     [["a", {}, 0], /must be a document or a \[key, document\] pair/],
     ["text", /a document must be a JSON object/],
     [undefined, /cannot encode undefined as JSON/],
-    [{ _key: "a", _id: "users/b" }, /key users\/b does not match the target key a/],
   ]) {
     server.store.clear();
     const error = await failureOf(users.putMany([item, { n: 1 }]));
@@ -239,8 +233,8 @@ test("the later of two documents with the same key wins", async (t) => {
   server.faults = [{ action: "delay", path: "/batch", ms: 100 }];
   const between = Array.from({ length: 1500 }, () => ({}));
   const documents = [{ _key: "twice", n: 1 }, ...between, { _key: keyOf("twice").uuid, n: 2 }];
-  assert.equal((await users.putMany(documents)).written, 1502);
-  assert.deepEqual(await users.get("twice"), { n: 2 });
+  assert.equal(await users.putMany(documents), 1502);
+  assert.deepEqual(fieldsOf(await users.get("twice")), { n: 2 });
 });
 
 test("results of batches show their failures", async (t) => {
@@ -257,12 +251,12 @@ test("results of batches show their failures", async (t) => {
   assert.equal(inspect(read), "<BatchGetResult: 1 ok, 1 missing, 0 failed>");
 });
 
-test("dates, decimals and UUIDs are written as strings and restored by a schema", async (t) => {
+test("a flat get parses a document with a schema", async (t) => {
   const { client, users } = await open(t);
   const price = { toJSON: () => "19.990000000000000000001" };
   const uuid = crypto.randomUUID();
   await users.put(uuid, { joined: new Date(0), price, uuid });
-  const read = await users.get(uuid);
+  const read = await client.get("document", "users", uuid);
   assert.deepEqual(read, { joined: "1970-01-01T00:00:00.000Z", price: "19.990000000000000000001", uuid });
   // A minimal Standard Schema.
   const issue = { message: "expected a date", path: ["joined", { key: 0 }] };
@@ -274,14 +268,13 @@ test("dates, decimals and UUIDs are written as strings and restored by a schema"
         Number.isNaN(Date.parse(joined)) ? { issues: [issue] } : { value: { joined: new Date(joined) } },
     },
   };
-  assert.deepEqual(await users.get(uuid, { type }), { joined: new Date(0) });
   assert.deepEqual(await client.get("document", "users", uuid, { type }), { joined: new Date(0) });
   assert.deepEqual(await readAs(read, type), { joined: new Date(0) });
-  assert.equal(await users.get("nobody", { type }), null);
+  assert.equal(await client.get("document", "users", "nobody", { type }), null);
   await users.put("bob", { joined: "soon" });
-  await assert.rejects(users.get("bob", { type }), {
+  await assert.rejects(client.get("document", "users", "bob", { type }), {
     name: "EncodingError",
     message: `${urn("bob")} does not match the requested type: /joined/0: expected a date`,
   });
-  await assert.rejects(users.get("bob", { type: Date }), ConfigurationError);
+  await assert.rejects(client.get("document", "users", "bob", { type: Date }), ConfigurationError);
 });

@@ -446,7 +446,7 @@ test("invalid options are rejected", () => {
     { endpoints, namespace: "a/b" }, { endpoints, timeout: 0 }, { endpoints, timeout: NaN }, { endpoints, timeout: 1e9 },
     { endpoints, maxRetries: -1 }, { endpoints, maxRetries: 1.5 }, { endpoints, parallel: 0 },
     { endpoints, refreshInterval: 0 }, { endpoints, userAgent: "a\r\nb" }, { endpoints, userAgent: "" },
-    { endpoints, integers: "exact" }, { endpoints, retry: { attemptTimeoutMs: 0 } },
+    { endpoints, parseDecimal: "exact" }, { endpoints, retry: { attemptTimeoutMs: 0 } },
     { endpoints, retryBudget: { ratio: -1 } },
   ]; // prettier-ignore
   for (const options of bad) {

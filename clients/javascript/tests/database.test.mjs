@@ -17,7 +17,7 @@ function membersOf(value) {
 test("the surface stays small", () => {
   const db = connect("http://fake", { transport });
   assert.ok(membersOf(db).length <= 20);
-  assert.ok(membersOf(db.collection("a")).length <= 24);
+  assert.ok(membersOf(db.collection("a")).length <= 25);
   assert.deepEqual(
     membersOf(db.admin).filter((name) => /^admin|^(nextValue|vectorSearch|status)$/.test(name)),
     ["status"],
@@ -213,7 +213,7 @@ live("createIndex can run at every start of several processes", async (db) => {
 live("edges keep their ends", async (db) => {
   await db.collection("cities").putMany({ a: {}, b: {} });
   const roads = db.collection("roads");
-  await roads.createIndex("_from");
+  await roads.createIndex("_from", { idempotencyKey: db.namespace });
   const { key, rev } = await roads.insert({ _from: "cities/a", _to: "cities/b" });
   const edge = { _key: key, _rev: rev, _from: "cities/a", _to: "cities/b" };
   assert.deepEqual([await roads.get(key), await roads.findOne()], [edge, edge]);

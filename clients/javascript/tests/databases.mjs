@@ -21,6 +21,10 @@ export function liveTests() {
 
 export const keysOf = (documents) => documents.map(({ _key }) => _key);
 
+/** The stored fields of a document. */
+export const fieldsOf = (document) =>
+  document && Object.fromEntries(Object.entries(document).filter(([name]) => name !== "_key" && name !== "_rev"));
+
 export async function collect(items) {
   const all = [];
   for await (const item of items) {
@@ -31,6 +35,6 @@ export async function collect(items) {
 
 /** The stored text of a document, fetched without the SDK. */
 export async function storedJson(db, collection, key) {
-  const { urn } = await db.client.collection(collection).getEntity(key);
+  const { urn } = await db.collection(collection).getEntity(key);
   return (await fetch(`${db.client.endpoints[0]}/entity/${urn}`)).text();
 }

@@ -32,7 +32,7 @@ test("250 waiting feeds leave the pool free, keep polling, and end with the clie
 
   const outcomes = Promise.allSettled(Array.from({ length: FEEDS }, () => rooms.changes().next()));
   await until(() => counts.waiting === LONG_POLLS_MAX && counts.shortPolls > 0, 60_000);
-  assert.deepEqual(await rooms.get("lobby", { timeout: 60_000 }), {});
+  assert.deepEqual(await client.get("document", "rooms", "lobby", { timeout: 60_000 }), {});
   assert.ok(counts.connections <= FEED_POOL_SIZE + 1, String(counts.connections));
 
   await client.close();

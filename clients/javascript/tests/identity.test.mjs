@@ -85,6 +85,18 @@ test("a node that starts later is verified by the next refresh", async (t) => {
   });
 });
 
+test("calls fail while a node is too old, and work after its upgrade", async (t) => {
+  const server = await cluster(t, 2, "aa");
+  server.versions = ["dev", "0.6.0"];
+  const client = connect(t, [server.url(0)]);
+  const message = /^node node-1 runs ThemisDB 0.6.0, but this SDK needs 0.7 or later: upgrade the cluster/;
+  await assert.rejects(write(client), { name: "ConfigurationError", message });
+  await assert.rejects(client.collection("users").putMany([{}]), { name: "ConfigurationError", message });
+  assert.equal(server.log.length, server.topologyFetches());
+  server.versions = ["dev", "0.10.0"];
+  await write(client);
+});
+
 // Decisions, without sockets
 
 const [GIVEN, PUBLISHED] = ["given", "published"].map((name) => Endpoint.parse(`http://${name}:8080`));
@@ -104,7 +116,7 @@ function routing() {
   return { router, chosen: () => router.choose({ hash: { high: 0, low: 0 } }) };
 }
 
-test("nodes without a cluster id stay trusted during a rolling upgrade", () => {
+test("the nodes of a topology without a cluster id are trusted", () => {
   const { router, chosen } = routing();
   router.install(view(undefined), GIVEN);
   assert.deepEqual([chosen(), router.unverified()], [PUBLISHED, []]);

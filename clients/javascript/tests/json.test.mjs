@@ -8,17 +8,10 @@ import { FakeTransport, jsonResponse } from "../dist/esm/testing.js";
 
 const SECRET = "hunter2";
 
-test("by default integers beyond 2^53-1 are rounded, as JSON.parse does", () => {
-  assert.deepEqual(decodeJson('{"n":9007199254740993,"m":9007199254740991}'), {
-    n: 9007199254740992,
-    m: 9007199254740991,
-  });
-});
-
-test("in bigint mode only unsafe integers become BigInts", () => {
+test("only unsafe integers become BigInts", () => {
   const text = `{"a":9007199254740993,"b":[-9007199254740992,9007199254740991,0,-1],"c":{"d":18446744073709551615},
     "e":1.5,"f":12345678901234567890.5,"g":1e20,"h":1E-3,"s":"9007199254740993","t":true,"u":false,"v":null, "w" : [ ] , "x":{}}`;
-  assert.deepEqual(decodeJson(text, "bigint"), {
+  assert.deepEqual(decodeJson(text), {
     a: 9007199254740993n,
     b: [-9007199254740992n, 9007199254740991, 0, -1],
     c: { d: 18446744073709551615n },
@@ -44,18 +37,14 @@ test("the exact reader agrees with JSON.parse", () => {
     "1234567890123456",
   ];
   for (const text of texts) {
-    assert.deepEqual(
-      decodeJson(`[${text}, 1234567890123456]`, "bigint"),
-      JSON.parse(`[${text}, 1234567890123456]`),
-      text,
-    );
+    assert.deepEqual(decodeJson(`[${text}, 1234567890123456]`), JSON.parse(`[${text}, 1234567890123456]`), text);
   }
-  assert.throws(() => decodeJson('{"a":1234567890123456', "bigint"), SyntaxError);
+  assert.throws(() => decodeJson('{"a":1234567890123456'), SyntaxError);
 });
 
 test("__proto__ is an ordinary field and does not pollute prototypes", () => {
-  for (const integers of ["number", "bigint"]) {
-    const found = decodeJson('{"n":12345678901234567890,"__proto__":{"isAdmin":true}}', integers);
+  for (const n of ["1", "12345678901234567890"]) {
+    const found = decodeJson(`{"n":${n},"__proto__":{"isAdmin":true}}`);
     assert.equal(found.isAdmin, undefined);
     assert.ok(Object.hasOwn(found, "__proto__"));
     assert.match(encodeDocument(found), /"__proto__":\{"isAdmin":true\}/);
@@ -103,7 +92,7 @@ const REFUSED = {
   "NaN beside a BigInt": { n: 1n, a: NaN },
   "a Map with a numeric key": { a: new Map([[1, 1]]) },
   "a Set": new Set(),
-  "a buffer": { a: new ArrayBuffer(1) },
+  "an integer beyond 64 bits": { a: 2n ** 64n },
   "a DataView": { a: new DataView(new ArrayBuffer(1)) },
   "an invalid date": { a: new Date(NaN) },
   "a toJSON that returns undefined": { toJSON: () => undefined },
@@ -132,7 +121,7 @@ test("lengths in UTF-8", () => {
   }
 });
 
-test("the integers option applies to every kind of read", async () => {
+test("every kind of read keeps large integers", async () => {
   const urn = "urn:themis:document:default:users:550e8400-e29b-41d4-a716-446655440000";
   const doc = '{"n":9007199254740993}';
   const responses = {
@@ -143,7 +132,7 @@ test("the integers option applies to every kind of read", async () => {
     ...jsonResponse(200, null, { etag: '"7"' }),
     body: new TextEncoder().encode(target.startsWith("/entity") ? doc : responses[method]),
   }));
-  const client = new ThemisClient({ endpoints: ["http://fake"], transport, integers: "bigint" });
+  const client = new ThemisClient({ endpoints: ["http://fake"], transport });
   assert.deepEqual(await client.getByUrn(urn), { n: 9007199254740993n });
   assert.deepEqual((await client.getEntityByUrn(urn)).doc, { n: 9007199254740993n });
   assert.deepEqual((await client.batchGetByUrn([urn])).at(0), { n: 9007199254740993n });

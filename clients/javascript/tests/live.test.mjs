@@ -22,7 +22,8 @@ import {
   TransportError,
 } from "../dist/esm/index.js";
 import { LocalNode } from "../dist/esm/testing.js";
-import { connect as open, newUuid, newUuids } from "./connect.mjs";
+import { connect, newUuid, newUuids } from "./connect.mjs";
+import { fieldsOf } from "./databases.mjs";
 import { noProgram, noServer, serverProgram, startNode } from "./node_process.mjs";
 import { until } from "./scripted_server.mjs";
 
@@ -35,9 +36,28 @@ after(() => node?.stop());
 const live = (name, run) =>
   test(name, { skip: noServer }, (t) => {
     const namespace = `ns-${newUuid().slice(0, 12)}`;
-    const connect = (options = {}) => open(t, [node.endpoint], { namespace, ...options });
-    return run({ connect, client: connect(), namespace });
+    return run({ client: connect(t, [node.endpoint], { namespace }), namespace });
   });
+
+live("the program of the SDK's specification runs", async ({ namespace }) => {
+  const client = new ThemisClient({
+    endpoints: [node.endpoint, node.endpoint],
+    namespace,
+    timeout: 30000,
+    maxRetries: 3,
+  });
+  assert.equal(await client.get("relational", "users", "550e8400-e29b-41d4-a716-446655440000"), null);
+  const [bob, alice] = newUuids(2);
+  assert.ok(await client.put("relational", "users", bob, { name: "Bob", age: 25 }));
+  await client.put("relational", "users", alice, { name: "Alice", age: 30 });
+  assert.deepEqual(await client.get("relational", "users", bob), { name: "Bob", age: 25 });
+  const { results } = await client.query("FOR u IN users FILTER u.age > 25 RETURN u");
+  assert.deepEqual(
+    results.map(({ _key, name, age }) => ({ _key, name, age })),
+    [{ _key: alice, name: "Alice", age: 30 }],
+  );
+  await client.close();
+});
 
 live("graphs", async ({ client }) => {
   const made = await client.createGraph("map", [{ collection: "roads", from: ["cities"], to: ["cities"] }]);
@@ -157,18 +177,20 @@ live("collections", async ({ client }) => {
   assert.deepEqual([await users.count(), await users.get("alice")], [0, null]);
   const joined = new Date(0);
   const people = Array.from({ length: 2500 }, (_, n) => ({ _key: `user-${n}`, n, joined }));
-  const { written, keys } = await users.putMany(people);
-  assert.deepEqual([written, keys[7], await users.count()], [2500, "user-7", 2500]);
+  assert.deepEqual([await users.putMany(people), await users.count()], [2500, 2500]);
   // Query rows can be written back.
   const { results } = await client.query("FOR u IN users FILTER u.n < 2 RETURN u");
-  assert.equal((await users.putMany(results)).written, 2);
+  assert.equal(await users.putMany(results), 2);
   const found = [];
-  for await (const { _key, n } of users) {
+  for await (const { _key, n } of users.iterate()) {
     found[n] = _key;
   }
-  assert.deepEqual(found, keys);
-  assert.deepEqual(await users.get("user-0"), { n: 0, joined: joined.toISOString() });
-  await assert.rejects(users.putMany([{ exact: 2n ** 64n }]), /^PutManyError: 1 of 1 documents.*integer_out_of_range/);
+  assert.deepEqual(
+    found,
+    people.map(({ _key }) => _key),
+  );
+  assert.deepEqual(fieldsOf(await users.get("user-0")), { n: 0, joined: joined.toISOString() });
+  await assert.rejects(users.putMany([{ exact: 2n ** 64n }]), /^PutManyError: 1 of 1 documents.*an integer outside/);
 });
 
 live("queries", async ({ client, namespace }) => {
@@ -208,14 +230,12 @@ live("an idempotency key applies a write once", async ({ client }) => {
   await assert.rejects(client.put("document", "users", uuid, { a: 2 }, options), { code: "idempotency_key_reused" });
 });
 
-live("integers beyond 2^53-1", async ({ client, connect }) => {
+live("integers beyond 2^53-1", async ({ client }) => {
   const uuid = newUuid();
   const document = { exact: 9223372036854775807n, odd: [9007199254740993n], small: 1 };
   await client.put("document", "numbers", uuid, document);
-  assert.deepEqual(await connect({ integers: "bigint" }).get("document", "numbers", uuid), document);
-  const rounded = { exact: 9223372036854775807, odd: [9007199254740992], small: 1 };
-  assert.deepEqual(await client.get("document", "numbers", uuid), rounded);
-  await assert.rejects(client.put("document", "numbers", uuid, { a: 2n ** 64n }), { code: "integer_out_of_range" });
+  assert.deepEqual(await client.get("document", "numbers", uuid), document);
+  await assert.rejects(client.put("document", "numbers", uuid, { a: 2n ** 64n }), { name: "EncodingError" });
 });
 
 live("batches and iteration", async ({ client }) => {
@@ -324,61 +344,70 @@ test("a LocalNode is stopped and deleted when the process exits", { skip: noProg
 live("any first call of a handle detects the model", async ({ client }) => {
   const { urn } = await client.put("relational", "rows", "a", { n: 1 });
   const rows = () => client.collection("rows");
-  assert.deepEqual(
-    [await rows().get("a"), await rows().get(urn), await rows().exists("a")],
-    [{ n: 1 }, { n: 1 }, true],
-  );
-  const found = await rows().batchGet(new Set(["a", "z"]).values());
+  const reads = [await rows().get("a"), await rows().get(urn), ...(await rows().getMany(new Set(["a", "z"]).values()))];
+  assert.deepEqual(reads.map(fieldsOf), [{ n: 1 }, { n: 1 }, { n: 1 }, null]);
+  assert.deepEqual([await rows().putMany({ b: {} }), await rows().deleteMany(["b", "z"])], [1, 1]);
+  const found = await client.batchGet("relational", "rows", ["a", "z"]);
   assert.deepEqual([[...found.byKey().keys()], found.missingKeys], [["a"], ["z"]]);
-  assert.equal((await rows().batchPut({ b: {} })).ok[0].name, "b");
-  assert.deepEqual((await rows().batchDelete(["b", "z"])).missingKeys, ["z"]);
+  assert.equal((await client.batchPut("relational", "rows", { b: {} })).ok[0].name, "b");
+  assert.deepEqual((await client.batchDelete("relational", "rows", ["b", "z"])).missingKeys, ["z"]);
   await assert.rejects(rows().patch("z", {}), { name: "EntityNotFoundError", message: /rows\/z/ });
   await assert.rejects(rows().insert({ _key: "a" }), { key: "a", message: /rows\/a already exists/ });
-  const handle = rows();
-  assert.deepEqual([(await handle.delete("a")).name, handle.model], ["a", "relational"]);
-  await assert.rejects(client.collection("rows", { model: "document" }).get("a"), ModelMismatchError);
+  assert.equal(await client.collection("rows", { model: "vector" }).delete("a"), true);
+  await client.collection("new", { model: "vector" }).update("a", { set: { n: 1 } }, { upsert: true });
+  assert.equal((await client.getCollection("new")).model, "vector");
 });
 
 live("create accepts existOk, and createIndex can wait", async ({ client }) => {
   const rows = client.collection("rows");
-  const made = await rows.create("relational", { existOk: true });
+  const made = await client.createCollection("rows", "relational", { existOk: true });
   assert.deepEqual(await client.createCollection("rows", "relational", { existOk: true }), made);
-  await assert.rejects(rows.create("relational"), AlreadyExistsError);
-  await assert.rejects(rows.create("document", { existOk: true }), ModelMismatchError);
+  await assert.rejects(client.createCollection("rows", "relational"), AlreadyExistsError);
+  await assert.rejects(client.createCollection("rows", "document", { existOk: true }), ModelMismatchError);
   await rows.put("a", { n: 1 });
-  assert.equal((await rows.createIndex(["n"], { wait: true })).state, "ready");
+  assert.equal((await client.createIndex("rows", ["n"], { wait: true })).state, "ready");
 });
 
 live("a schema can be set as it was read", async ({ client }) => {
-  const rows = client.collection("rows");
-  await rows.create("relational");
-  await rows.setSchema({}, { foreignKeys: [{ fields: ["after"], references: "rows", on_delete: "cascade" }] });
-  const { schema, primary_key: primaryKey, checks, generated, foreign_keys: foreignKeys } = await rows.getSchema();
-  const again = await rows.setSchema(schema, { primaryKey, checks, generated, foreignKeys });
+  await client.createCollection("rows", "relational");
+  await client.setSchema(
+    "rows",
+    {},
+    { foreignKeys: [{ fields: ["after"], references: "rows", on_delete: "cascade" }] },
+  );
+  const {
+    schema,
+    primary_key: primaryKey,
+    checks,
+    generated,
+    foreign_keys: foreignKeys,
+  } = await client.getSchema("rows");
+  const again = await client.setSchema("rows", schema, { primaryKey, checks, generated, foreignKeys });
   assert.deepEqual(again.foreign_keys, [{ ...foreignKeys[0], validated: false }]);
 });
 
 live("putMany writes a chain of references in order, also where only some rows name their key", async ({ client }) => {
   const rows = client.collection("rows");
-  await rows.create("relational");
-  await rows.setSchema({}, { primaryKey: ["id"], foreignKeys: [{ fields: ["after"], references: "rows" }] });
+  await client.createCollection("rows", "relational");
+  await client.setSchema("rows", {}, { primaryKey: ["id"], foreignKeys: [{ fields: ["after"], references: "rows" }] });
   const row = (_, id) => ({ id, after: id > 0 ? id - 1 : null, ...(id % 2 === 1 && { _key: String(id) }) });
-  assert.equal((await rows.putMany(Array.from({ length: 2100 }, row))).written, 2100);
+  assert.equal(await rows.putMany(Array.from({ length: 2100 }, row)), 2100);
 });
 
 live("putMany derives the keys that insert does, and the last row of a key stays", async ({ client }) => {
   const rows = client.collection("rows");
-  await rows.create("relational");
-  await rows.setSchema({ properties: { shop: { default: "main" } } }, { primaryKey: ["shop", "id"] });
+  await client.createCollection("rows", "relational");
+  await client.setSchema("rows", { properties: { shop: { default: "main" } } }, { primaryKey: ["shop", "id"] });
   const odd = { shop: "cafe\u0301,%", id: 2n ** 60n, n: -1 };
-  const key = await rows.insert(odd);
+  const { key } = await rows.insert(odd);
   await assert.rejects(rows.insert(odd), (error) => error instanceof DuplicateKeyError && error.key === key);
   const documents = Array.from({ length: 5500 }, (_, n) => {
     const id = n === 0 || n === 3999 ? "only" : n % 1300;
     return { id, n, ...(n >= 1000 && n < 4000 && { _key: `main,${id}` }) };
   });
-  const done = await client.collection("rows").putMany([...documents, odd]);
-  assert.deepEqual(done.keys, [...documents.map(({ id }) => `main,${id}`), key]);
+  assert.equal(await client.collection("rows").putMany([...documents, odd]), 5501);
+  const keys = new Set([...documents.map(({ id }) => `main,${id}`), key]);
+  assert.deepEqual(new Set((await client.query("FOR r IN rows RETURN r._key")).results), keys);
   const { results } = await client.query("FOR r IN rows FILTER r.n >= 0 RETURN [r.id, r.n]");
   assert.deepEqual(new Map(results), new Map(documents.map(({ id, n }) => [id, n])));
   await assert.rejects(rows.putMany([{ n: 1 }, { id: 1 }]), /1 of 2 documents.*primary key/);
@@ -386,40 +415,23 @@ live("putMany derives the keys that insert does, and the last row of a key stays
 
 live("putMany takes the keys of a sequence, and replaces no row under them", async ({ client }) => {
   const rows = client.collection("rows");
-  await rows.create("relational");
-  await rows.setSchema({}, { primaryKey: ["id"], generated: { id: "sequence:ids" } });
-  assert.deepEqual((await rows.putMany([{ n: 1 }, { id: 3 }, { n: 2 }])).keys, ["1", "3", "2"]);
+  await client.createCollection("rows", "relational");
+  await client.setSchema("rows", {}, { primaryKey: ["id"], generated: { id: "sequence:ids" } });
+  await rows.putMany([{ n: 1 }, { id: 3 }, { n: 2 }]);
   await assert.rejects(rows.putMany([{ n: 3 }]), /1 of 1 documents/);
-  assert.deepEqual(await rows.get("3"), { id: 3 });
+  assert.deepEqual((await rows.getMany([1, 2, 3])).map(fieldsOf), [{ id: 1, n: 1 }, { id: 2, n: 2 }, { id: 3 }]);
 });
 
-live("typed arrays are lists, and the formats hold for documents and parameters", async ({ connect }) => {
-  const client = connect({ datetimes: "sortable", decimals: "number" });
+live("typed arrays are lists, and documents and parameters have one encoding", async ({ client }) => {
   const rows = client.collection("rows");
   const at = { toJSON: () => "2026-03-01T21:00:00.5+09:00[Asia/Tokyo]" };
   const price = { toJSON: () => "19.90", toFixed: () => "20" };
   await rows.putMany([{ _key: "a", at, price, embedding: Float32Array.of(0, 1) }]);
-  assert.deepEqual(await rows.get("a"), { at: "2026-03-01T12:00:00.500000000Z", price: 19.9, embedding: [0, 1] });
+  assert.deepEqual(fieldsOf(await rows.get("a")), { at: "2026-03-01T12:00:00.500Z", price: 19.9, embedding: [0, 1] });
   const params = { at: new Date("2026-03-01T12:00:00.500Z"), n: BigInt64Array.of(7n) };
   assert.deepEqual((await client.query("FOR r IN rows FILTER r.at == @at RETURN @n", params)).results, [[7]]);
   assert.equal((await rows.vectorSearch(Float64Array.of(0, 1)))[0].key, "a");
   await assert.rejects(rows.put("b", { v: Float32Array.of(NaN) }), /NaN or Infinity.*at \/v\/0/);
-});
-
-live("a datetime that does not sort warns once, unless a format was chosen", async ({ client, connect }) => {
-  const warnings = [];
-  const note = ({ name }) => warnings.push(name);
-  process.on("warning", note);
-  const text = "2026-03-01T21:00:00+09:00";
-  const document = { at: { toJSON: () => text }, price: { toJSON: () => "19.90", toFixed: () => "20" } };
-  await connect({ datetimes: "original" }).put("document", "rows", "a", document);
-  await client.put("document", "rows", "a", { at: new Date(), text });
-  assert.deepEqual(warnings, []);
-  await client.put("document", "rows", "a", document);
-  await client.put("document", "rows", "a", document);
-  process.off("warning", note);
-  assert.deepEqual(warnings, ["DatetimeOrderWarning"]);
-  assert.deepEqual(await client.get("document", "rows", "a"), { at: text, price: "19.90" });
 });
 
 live("columns of points may be typed arrays, with gaps and infinities", async ({ client }) => {

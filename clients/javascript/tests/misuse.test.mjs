@@ -54,7 +54,7 @@ test("options of the wrong type are refused", () => {
     idempotencyKeys: ["no", 0, null],
     token: [null, 5, { toString: () => "t" }, "a\r\nX-Evil: 1"],
     namespace: [null, 5, ["default"]],
-    integers: [["bigint"]],
+    parseDecimal: [null, "exact"],
     discover: [null, "no"],
   })) {
     for (const value of values) {

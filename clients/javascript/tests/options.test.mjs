@@ -4,14 +4,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
-import { ThemisClient } from "../dist/esm/index.js";
-import { FakeTransport, problemResponse } from "../dist/esm/testing.js";
+import { connect, ThemisClient } from "../dist/esm/index.js";
+import { FakeTransport, jsonResponse, problemResponse } from "../dist/esm/testing.js";
 import { FAST_RETRY } from "./connect.mjs";
 import { programOf } from "./compiler.mjs";
 
 function fakeClient(response = problemResponse(404, "route_not_found"), options = {}) {
   const transport = new FakeTransport(() => response);
-  return { requests: transport.requests, client: new ThemisClient("http://fake", { transport, ...options }) };
+  return {
+    transport,
+    requests: transport.requests,
+    client: new ThemisClient("http://fake", { transport, ...options }),
+  };
 }
 
 const index = fileURLToPath(new URL("../dist/esm/index.d.ts", import.meta.url));
@@ -40,8 +44,7 @@ function* signatures(className) {
   const type = checker.getDeclaredTypeOfSymbol(exported.find(({ name }) => name === className));
   for (const member of type.getProperties()) {
     for (const { parameters } of checker.getTypeOfSymbol(member).getCallSignatures()) {
-      // The single argument of count is a filter unless it has only known options.
-      if (parameters.at(-1)?.name === "options" && !(member.name === "count" && parameters.length === 1)) {
+      if (parameters.at(-1)?.name === "options") {
         const declared = checker.getTypeOfSymbol(parameters.at(-1)).getNonNullableType().getProperties();
         yield [
           member.name,
@@ -55,16 +58,19 @@ function* signatures(className) {
 
 for (const [className, open] of Object.entries({
   ThemisClient: (client) => client,
-  CollectionHandle: (client) => client.collection("users"),
-  Transaction: (client) => client.transaction(),
-  TransactionCollection: (client) => client.transaction().collection("users"),
+  Admin: (client, transport) => connect("http://fake", { transport }).admin,
+  DocumentCollection: (client) => client.collection("users"),
+  DocumentOperations: (client) => client.transaction().collection("users"),
 })) {
   test(`every method of ${className} knows its declared options and rejects others`, async () => {
-    const { client, requests } = fakeClient();
+    const { client, requests, transport } = fakeClient();
     const all = [...signatures(className)];
     assert.ok(all.length >= 10);
     for (const [method, args, declared] of all) {
-      const call = async (options) => open(client)[method](...args, options);
+      const call = async (options) => {
+        const result = open(client, transport)[method](...args, options);
+        return method === "iterate" ? result.next() : result;
+      };
       // The first unknown name is reported, so this also shows that the declared ones are accepted.
       const options = { ...Object.fromEntries(declared.map((name) => [name, "default"])), no_such: 1 };
       await assert.rejects(call(options), /ConfigurationError: unsupported option no_such/, method);
@@ -75,9 +81,10 @@ for (const [className, open] of Object.entries({
 }
 
 test("a misspelled option names the right one", async () => {
-  const users = fakeClient().client.collection("users");
+  const { client } = fakeClient();
+  const users = client.collection("users");
   await assert.rejects(users.put("a", {}, { if_match: 1 }), /did you mean ifMatch/);
-  await assert.rejects(users.setSchema({}, { foreign_keys: [] }), /did you mean foreignKeys/);
+  await assert.rejects(client.setSchema("users", {}, { foreign_keys: [] }), /did you mean foreignKeys/);
   await assert.rejects(users.update("a", { add_to_set: {} }), /did you mean addToSet/);
   for (const options of [
     { max_retries: 1 },
@@ -89,12 +96,11 @@ test("a misspelled option names the right one", async () => {
   }
 });
 
-test("conflicting and ambiguous options are rejected", async () => {
+test("conflicting options are rejected", async () => {
   const users = fakeClient().client.collection("users");
-  await assert.rejects(users.get("a", { namespace: "other" }), /namespace conflicts/);
-  await assert.rejects(users.truncate({ namespace: "other" }), /namespace conflicts/);
+  await assert.rejects(users.get("a", { namespace: "other" }), /unsupported option namespace/);
+  await assert.rejects(users.queryPoints({ namespace: "other" }), /namespace conflicts/);
   await assert.rejects(users.update("a", { ifMatch: 1 }, { ifMatch: 2 }), /ifMatch conflicts/);
-  await assert.rejects(users.count({ age: 1, timeout: 5 }), /could be a field or an option/);
 });
 
 test("client options are not dropped", async () => {
@@ -138,6 +144,24 @@ test("undefined anywhere in a filter or an update is rejected", async () => {
   assert.deepEqual(requests, []);
 });
 
-test("a server without find is not mistaken for an empty collection", async () => {
-  await assert.rejects(fakeClient().client.collection("users").findOne(), /findOne needs ThemisDB 0.5/);
+test("a missing route is not mistaken for an empty collection", async () => {
+  await assert.rejects(fakeClient().client.collection("users").findOne(), { code: "route_not_found" });
+});
+
+test("there is no option for another encoding or array matching", () => {
+  for (const name of ["recommended", "datetimes", "decimals", "bytes", "integers", "fillKeys", "arrayMatching"]) {
+    assert.throws(() => new ThemisClient("http://fake", { [name]: true }), new RegExp(`unsupported option ${name}`));
+  }
+});
+
+test("find logs the server's warnings", async (t) => {
+  const stats = { writes_executed: 0, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 0 };
+  const extra = {
+    warnings: [{ code: 1, message: "take care" }],
+    stats: { ...stats, execution_time_s: 0, memory_bytes_max: 0 },
+  };
+  const { client } = fakeClient(jsonResponse(200, { query_id: "q", results: [], extra }));
+  const warn = t.mock.method(console, "warn", () => {});
+  await client.collection("users").find();
+  assert.match(warn.mock.calls[0].arguments.join(" "), /take care/);
 });

@@ -115,7 +115,7 @@ const TYPESCRIPT = `
   interface User { name: string; age?: number }
   export async function use(): Promise<void> {
     const transport = new FakeTransport((request) => jsonResponse(200, { method: request.method }));
-    const client = new ThemisClient({ endpoints: ["http://x"], transport, integers: "bigint", tls: { caFile: "x" } });
+    const client = new ThemisClient({ endpoints: ["http://x"], transport, tls: { caFile: "x" } });
     const user: User | null = await client.get<User>("document", "users", "u", { signal: AbortSignal.timeout(5) });
     const data: User = { name: user?.name ?? "Alice" };
     const version: number = (await client.put("document", "users", "u", data)).version;
@@ -137,12 +137,12 @@ const TYPESCRIPT = `
     const users = client.collection<User>("users", { model: "relational" });
     await users.put("u", data);
     await users.patch("u", { age: null });
-    const { written, keys } = await users.putMany([data, ["v", data]], { maxFailures: 0 });
+    const written: number = await users.putMany([data, ["v", data]]);
     await users.putMany({ u: data });
     await users.putMany((async function* () { yield data; })());
-    for await (const { _key, name } of users) console.log(_key.length + name.length, written, keys[0]);
+    for await (const { _key, name } of users.iterate()) console.log(_key.length + name.length, written);
     const joined: Schema<{ joined: Date }> = { "~standard": { validate: () => ({ value: { joined: new Date() } }) } };
-    console.log((await users.get("u", { type: joined }))?.joined.getTime(), (await users.get("u"))?.name);
+    console.log((await client.get("document", "users", "u", { type: joined }))?.joined.getTime(), (await users.get("u"))?.name);
     // @ts-expect-error: no user
     await users.put("u", { nome: "Alice" });
     // @ts-expect-error: no member of a user
@@ -216,7 +216,7 @@ test("every SDK method in the specification exists", { skip: !existsSync(specifi
   for (const name of named) {
     const method = name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
     assert.equal(
-      typeof (themis.ThemisClient.prototype[method] ?? themis.CollectionHandle.prototype[method]),
+      typeof (themis.ThemisClient.prototype[method] ?? themis.DocumentCollection.prototype[method]),
       "function",
       name,
     );

@@ -92,11 +92,9 @@ test("with batchSize, query returns one page and a cursor", async (t) => {
   assert.deepEqual((await client.query(TEXT, {}, { cursor: first.cursor })).results, numbers(25).slice(10));
 });
 
-test("the integers option applies to rows", async (t) => {
-  const { client, server } = await setUp(t, ["9007199254740993", "[1]"]);
-  assert.deepEqual((await client.query(TEXT)).results, [9007199254740992, [1]]);
-  const exact = connect(t, server.urls, { integers: "bigint" });
-  assert.deepEqual((await exact.query(TEXT)).results, [9007199254740993n, [1]]);
+test("rows keep large integers", async (t) => {
+  const { client } = await setUp(t, ["9007199254740993", "[1]"]);
+  assert.deepEqual((await client.query(TEXT)).results, [9007199254740993n, [1]]);
 });
 
 test("a stream fetches pages on demand", async (t) => {
@@ -221,9 +219,9 @@ test("a read-only query is retried after a lost response", async (t) => {
   }
 });
 
-test("a query that may change data is never sent again once it may have arrived", async (t) => {
+test("a query that may change data and has no key is never sent again once it may have arrived", async (t) => {
   for (const text of CHANGING) {
-    const { server, client } = await setUp(t, [1]);
+    const { server, client } = await setUp(t, [1], { idempotencyKeys: false });
     server.faults.push({ path: "/query/aql", action: "close_after_commit" });
     const error = await client.query(text).catch((caught) => caught);
     assert.ok(error instanceof TransportError && error.outcomeUnknown, text);
@@ -251,19 +249,14 @@ test("the attempt timeout does not apply to queries", async (t) => {
   await assert.rejects(client.query(TEXT, {}, { timeout: 50 }), { name: "TimeoutError" });
 });
 
-test("only a query that is given a key carries one", async (t) => {
-  const keys = [];
-  const transport = new FakeTransport((request) => {
-    if (request.target === "/query/aql") {
-      keys.push(request.headers["Idempotency-Key"]);
-    }
-    return problemResponse(409, "query_conflict");
-  });
-  const client = new ThemisClient({ endpoints: ["http://a:8080"], transport });
-  t.after(() => client.close());
-  await assert.rejects(client.query("INSERT {} INTO orders", {}, { idempotencyKey: "order-17" }));
-  await assert.rejects(client.query("INSERT {} INTO orders"));
-  assert.deepEqual(keys, ["order-17", undefined]);
+test("a query that writes carries the caller's key, a generated one or none", async (t) => {
+  const { server, client } = await setUp(t, [1]);
+  for (const idempotencyKey of ["order-17", undefined, false]) {
+    await client.query(CHANGING[0], {}, { idempotencyKey });
+  }
+  await client.query(TEXT);
+  const [given, generated, ...none] = server.requests().map(({ headers }) => headers["idempotency-key"]);
+  assert.deepEqual([given, generated.length, none], ["order-17", 32, [undefined, undefined]]);
 });
 
 function failingClient(t, status, code, members) {

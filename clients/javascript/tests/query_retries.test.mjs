@@ -1,4 +1,4 @@
-// `connect` retries a query that writes, under a generated idempotency key, and reruns a read that loses its cursor.
+// The SDK retries a query that writes, under a generated idempotency key, and reruns a read that loses its cursor.
 
 import assert from "node:assert/strict";
 import { FetchTransport, TransportFailure } from "../dist/esm/index.js";
@@ -9,11 +9,9 @@ const live = liveTests();
 /** Loses the response to every other query. */
 class LossyTransport extends FetchTransport {
   #queries = 0;
-  hasTopology = false;
 
   async send(request, options) {
     const response = await super.send(request, options);
-    this.hasTopology ||= request.target.endsWith("/topology") && response.status === 200;
     if (request.target === "/query/aql" && ++this.#queries % 2 === 1) {
       throw new TransportFailure("lost", "the response was lost", { sent: true });
     }
@@ -27,12 +25,6 @@ live(
   async (db) => {
     const rows = db.collection("rows");
     await rows.put("a", { n: 0 });
-    // Retries need the topology, for which the first call waits only briefly.
-    while (!lossy.hasTopology) {
-      await rows.get("a");
-    }
-    // Reading it must not switch them off.
-    await db.client.topology();
     for (const expected of [1, 2]) {
       await db.query("FOR r IN rows UPDATE r WITH {n: r.n + 1} IN rows");
       assert.equal((await rows.get("a")).n, expected);

@@ -12,6 +12,7 @@ import {
   TransactionEndedError,
 } from "../dist/esm/index.js";
 import { connect, newUuid } from "./connect.mjs";
+import { fieldsOf } from "./databases.mjs";
 import { noServer, startNode } from "./node_process.mjs";
 
 let node;
@@ -32,7 +33,7 @@ live("a transaction has the same effect as the equivalent plain calls", async (c
     const seen = [];
     for (const [op, ...args] of steps) {
       const result = await handle[op](key, ...args);
-      if (op === "get") seen.push(result);
+      if (op === "get") seen.push(fieldsOf(result));
     }
     return seen;
   };
@@ -49,10 +50,10 @@ live("a transaction has the same effect as the equivalent plain calls", async (c
 live("sixteen concurrent transactions on two hot keys all commit", async (client) => {
   await client.batchPut("document", "accounts", { a: { n: 0 }, b: { n: 0 } });
   const transfer = async (tx) => {
-    const [a, b] = await Promise.all(["a", "b"].map((key) => tx.get("document", "accounts", key)));
+    const [a, b] = await Promise.all(["a", "b"].map((key) => tx.collection("accounts").get(key)));
     assert.equal(a.n + b.n, 0);
-    await tx.put("document", "accounts", "a", { n: a.n - 1 });
-    await tx.put("document", "accounts", "b", { n: b.n + 1 });
+    await tx.collection("accounts").put("a", { n: a.n - 1 });
+    await tx.collection("accounts").put("b", { n: b.n + 1 });
     return b.n;
   };
   const seen = await Promise.all(Array.from({ length: 16 }, () => client.runTransaction(transfer)));
@@ -64,13 +65,15 @@ live("writes that are not awaited are committed in order, as they were at the ca
     const document = { n: 1 };
     void tx.collection("things").put("a", document);
     document.n = 2;
-    void tx.patch("document", "things", "a", { m: 1 });
+    void tx.collection("things").patch("a", { m: 1 });
   });
   assert.deepEqual(await client.get("document", "things", "a"), { n: 1, m: 1 });
 
   const failing = client.runTransaction((tx) => {
     void tx.collection("things").delete("a");
-    tx.patch("document", "things", "a", {}).catch(() => {});
+    tx.collection("things")
+      .patch("a", {})
+      .catch(() => {});
   });
   await assert.rejects(failing, EntityNotFoundError);
   assert.ok(await client.exists("document", "things", "a"));
@@ -83,7 +86,7 @@ live("statements that are not awaited run in order, with their parameters as the
   await client.runTransaction((tx) => {
     void tx.collection("things").put("a", { list: [] });
     for (const params = { n: 0 }; params.n < 4; params.n++) void tx.query(APPEND, params);
-    void tx.patch("document", "things", "a", { done: true });
+    void tx.collection("things").patch("a", { done: true });
   });
   assert.deepEqual(await client.getByUrn("things/a"), { list: [0, 1, 2, 3], done: true });
 });
@@ -91,7 +94,7 @@ live("statements that are not awaited run in order, with their parameters as the
 live("an unawaited failure aborts, even if it happened long before the commit", async (client) => {
   const runWith = (start) =>
     client.runTransaction(async (tx) => {
-      await tx.put("document", "things", "a", {});
+      await tx.collection("things").put("a", {});
       start(tx);
       await tx.query("RETURN 1");
     });
@@ -104,13 +107,13 @@ live("an unawaited failure aborts, even if it happened long before the commit", 
     /option consistency/,
   );
   await assert.rejects(
-    runWith((tx) => tx.insert("document", "things", { _key: "a" })),
+    runWith((tx) => tx.collection("things").insert({ _key: "a" })),
     { name: "DuplicateKeyError" },
   );
   assert.equal(await client.get("document", "things", "a"), null);
 
   await client.runTransaction(async (tx) => {
-    await tx.put("document", "things", "a", {});
+    await tx.collection("things").put("a", {});
     await tx.query("RETURN FAIL('no')").catch(() => {});
   });
   assert.deepEqual(await client.get("document", "things", "a"), {});
@@ -171,21 +174,47 @@ live("a function that was not awaited does not commit half of its statements", a
 
 live("misuse is refused", async (client) => {
   const ended = await client.runTransaction(async (tx) => {
-    await tx.get("document", "things", "a");
+    await tx.collection("things").get("a");
     await assert.rejects(
       client.runTransaction(() => {}),
       /nested/,
     );
-    await assert.rejects(tx.get("document", "things", "a", { consistency: "eventual" }), /option consistency/);
-    await assert.rejects(tx.put("document", "things", "a", {}, { idempotencyKey: "k" }), /option idempotencyKey/);
+    await assert.rejects(tx.collection("things").get("a", { consistency: "eventual" }), /option consistency/);
+    await assert.rejects(tx.collection("things").put("a", {}, { idempotencyKey: "k" }), /option idempotencyKey/);
+    await assert.rejects(tx.commit(), /return from it to commit/);
+    await assert.rejects(tx.rollback(), /throw to roll back/);
     return tx;
   });
-  await assert.rejects(ended.put("document", "things", "a", {}), TransactionEndedError);
+  await assert.rejects(ended.collection("things").put("a", {}), TransactionEndedError);
   await assert.rejects(client.runTransaction(assert.fail, { maxAttempts: 0 }), ConfigurationError);
 
   const discarded = client.transaction();
-  await discarded.put("document", "things", "a", {});
-  discarded.discard();
+  await discarded.collection("things").put("a", {});
+  await discarded.rollback();
   await assert.rejects(discarded.commit(), TransactionEndedError);
   assert.equal(await client.get("document", "things", "a"), null);
+});
+
+live("a single attempt commits once, and reports a conflict", async (client) => {
+  const things = client.collection("things", { model: "relational" });
+  const [first, second] = [client.transaction(), client.transaction()];
+  for (const tx of [first, second]) {
+    await tx.collection(things).put("a", { n: ((await tx.collection(things).get("a"))?.n ?? 0) + 1 });
+  }
+  await first.commit();
+  await first.rollback();
+  await assert.rejects(second.commit(), { name: "TransactionConflictError" });
+  assert.deepEqual(await client.get("relational", "things", "a"), { n: 1 });
+});
+
+live("deletes cascade at their step, unless they are deferred", async (client) => {
+  await client.collection("baskets").put("a", {});
+  await client.collection("lines").put("old", { basket: "a" });
+  const foreignKeys = [{ fields: ["basket"], references: "baskets", on_delete: "cascade" }];
+  await client.setSchema("lines", {}, { foreignKeys });
+  const replace = (tx) => Promise.all([tx.collection("baskets").delete("a"), tx.collection("baskets").put("a", {})]);
+  await client.runTransaction(replace, { cascades: "deferred" });
+  assert.equal(await client.collection("lines").count(), 1);
+  await client.runTransaction(replace);
+  assert.equal(await client.collection("lines").count(), 0);
 });

@@ -41,6 +41,11 @@ await db.collection("any").put("a", category);
 await db.collection("any").updateWhere({ "a.b": { $gt: 1 } }, { set: { c: at } });
 test.extend<Fixtures>(fixtures)("a", ({ db }) => db.nextValue("a"));
 
+(await db.admin.status()).cluster satisfies string;
+(await db.admin.getCollection("orders")).model satisfies string;
+// @ts-expect-error: only the client has the prefix
+await db.admin.adminStatus();
+
 const Cart = z.object({
   at: Order.shape.at,
   open: z.boolean().default(true),

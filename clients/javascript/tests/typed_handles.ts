@@ -1,7 +1,7 @@
 // Compiled by types.test.mjs, never run. Each `@ts-expect-error` line must fail to type-check.
 
 import { z } from "zod";
-import type { CollectionHandle, ThemisClient } from "../dist/esm/index.js";
+import type { DocumentCollection, ThemisClient } from "../dist/esm/index.js";
 
 interface User {
   name: string;
@@ -34,7 +34,7 @@ await users.count({
   "manager.manager.age": 1,
   "extra.a.b": 1,
 });
-await users.count({ consistency: "eventual" });
+await users.count({}, { consistency: "eventual" });
 (await users.update("ida", {
   set: { phone: null },
   inc: { age: 1, "scores.go": 1 },
@@ -58,22 +58,30 @@ await db
   .transaction()
   .collection("things")
   .patch("a", page[0] as User);
-await untyped.batchPut({ a: page[0] as User });
+await untyped.putMany({ a: page[0] as User });
 
 const parsed = db.collection("users", { type: z.object({ _key: z.string(), joined: z.coerce.date() }) });
 await parsed.insert({ joined: new Date() });
 (await parsed.findOne({ joined: { $gt: new Date() } }))?.joined satisfies Date | undefined;
 
-export async function save<T extends object>(
-  handle: CollectionHandle<T>,
-  document: T,
-  changes: Partial<T>,
-): Promise<T | null> {
-  await handle.put("a", document);
-  await handle.patch("a", changes);
-  return handle.get("a");
+interface Order {
+  note: string;
+  tags: string[];
+  lines: { n: number }[];
+  parent?: Order;
 }
-export const handles: CollectionHandle<object>[] = [users, untyped];
+declare const orders: DocumentCollection<Order>;
+
+await orders.find({ tags: "new", "lines.n": { $gt: 1 }, $nor: [{ note: /x/ }, { tags: { $in: [/y/], $size: 1 } }] });
+await orders.findOne({}, { sort: { note: -1 }, skip: 1, fields: { "lines.n": 0, tags: { $slice: [1, 2] } } });
+await orders.update("a", { pull: { lines: { n: { $lt: 1 } }, tags: /x/ } }, { arrayMatching: "whole" });
+await orders.update("a", { push: { lines: { $each: [{ n: 1 }], $sort: { n: 1 }, $slice: -3 } } });
+// @ts-expect-error: wrong element type
+await orders.find({ tags: 1 });
+// @ts-expect-error: unknown field of an element
+await orders.find({ "lines.m": 1 });
+// @ts-expect-error: no such array matching
+await orders.count({ tags: "new" }, { arrayMatching: "checked" });
 
 // @ts-expect-error: not selected
 partial.age;
@@ -93,8 +101,6 @@ await users.find({ age: { $startsWith: "1" } });
 await users.find({ $or: [{ "address.town": "Bonn" }] });
 // @ts-expect-error: not in the union
 await users.find({ role: "root" });
-// @ts-expect-error: an array never equals an element
-await users.find({ tags: "new" });
 // @ts-expect-error: wrong type in an element
 await users.find({ orders: { $elemMatch: { total: "1" } } });
 // @ts-expect-error: unknown sort field
@@ -126,7 +132,7 @@ await users.patch("ida", { address: { town: "Bonn" } });
 // @ts-expect-error: would remove a required field
 await users.patch("ida", { name: null });
 // @ts-expect-error: not a user
-await users.batchPut({ ida: { name: 1 } });
+await users.putMany({ ida: { name: 1 } });
 // @ts-expect-error: wrong value type
 await inTransaction.patch("ida", { age: "1" });
 // @ts-expect-error: unknown field

@@ -1,4 +1,4 @@
-// The value encoding of `connect`, with and without a schema, against the specification's vectors and a real server.
+// The value encoding, with and without a schema, against the specification's vectors and a real server.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -43,7 +43,7 @@ const FEATURES = [
   "scripts",
   "concurrency",
   "draining_close",
-  "upgrade_hints",
+  "version_check",
   "many_shards",
   "change_images",
   "search",
@@ -325,9 +325,6 @@ function createClient({ client: name, mode, options: settings }) {
       case "tls":
         options[member] = Object.fromEntries(Object.entries(value).map(([key, part]) => [camel(key), part]));
         break;
-      case "exact_integers":
-        options.integers = value ? "bigint" : "number";
-        break;
       case "record_hooks":
         if (value) options.hooks.push(wire.recorder(events));
         break;
@@ -400,7 +397,7 @@ async function call(id, { client: name, op, args }) {
       return await transaction(client, args, controller.signal);
     }
     if (op in DOCUMENT_OPS) {
-      const { collection, namespace, model, consistency, max_lag_ms: maxLagMs, timeout_ms: timeout } = args;
+      const { collection, namespace, consistency, max_lag_ms: maxLagMs, timeout_ms: timeout } = args;
       const options = {
         consistency,
         maxLagMs,
@@ -408,7 +405,7 @@ async function call(id, { client: name, op, args }) {
         idempotencyKey: args.idempotency_key,
         signal: controller.signal,
       };
-      return await DOCUMENT_OPS[op](client.collection(collection, { namespace, model }), args, options);
+      return await DOCUMENT_OPS[op](client.collection(collection, { namespace }), args, options);
     }
     if (op === "run_script") {
       const [text, params, options] = queryArguments(args);

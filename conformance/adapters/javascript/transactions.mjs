@@ -6,28 +6,28 @@ import { DOCUMENT_OPS } from "./documents.mjs";
 class RaisedByStep extends Error {}
 
 function step(client, tx, input, results) {
-  const { op, uuid, if_match: ifMatch, if_none_match: ifNoneMatch } = input;
+  const { op, uuid, if_match: ifMatch } = input;
   if (op === "raise") throw new RaisedByStep();
   if (op === "query_outside") return client.query(input.query).then(({ results: rows }) => rows);
-  if (op === "query")
-    return tx.query(input.query, input.params).then(
-      ({ results: rows }) => rows,
-      (error) => (input.catch ? "caught" : Promise.reject(error)),
-    );
-  const handle = tx.collection(input.collection, { model: input.model, namespace: input.namespace });
-  if (op in DOCUMENT_OPS) {
-    return DOCUMENT_OPS[op](handle, input, {}).catch((error) => (input.catch ? "caught" : Promise.reject(error)));
-  }
+  const caught = (error) => (input.catch ? "caught" : Promise.reject(error));
+  if (op === "query") return tx.query(input.query, input.params).catch(caught);
+  const handle = tx.collection(client.collection(input.collection, { namespace: input.namespace }));
+  if (op in DOCUMENT_OPS) return DOCUMENT_OPS[op](handle, input, {}).catch(caught);
   const data = "data_of" in input ? results[input.data_of] : input.data;
+  const condition = ifMatch === undefined ? {} : { ifMatch };
   return {
-    get: () => handle.get(uuid),
-    exists: () => handle.exists(uuid),
-    batch_get: () => handle.batchGet(input.uuids),
-    put: () => handle.put(uuid, data, { ifMatch, ifNoneMatch }),
-    insert: () => handle.insert(data),
-    patch: () => handle.patch(uuid, input.changes, { ifMatch }),
-    delete: () => handle.delete(uuid, { ifMatch }),
+    get: async () => fieldsOf(await handle.get(uuid)),
+    exists: async () => (await handle.get(uuid)) !== null,
+    batch_get: async () => (await handle.getMany(input.uuids)).map(fieldsOf),
+    put: async () => void (await handle.put(uuid, data, condition)),
+    insert: async () => (await handle.insert(data)).key,
+    patch: async () => void (await handle.patch(uuid, input.changes, condition)),
+    delete: async () => void (await handle.delete(uuid, condition)),
   }[op]();
+}
+
+function fieldsOf(document) {
+  return document && { ...document, _key: undefined, _rev: undefined };
 }
 
 export async function transaction(

@@ -1,4 +1,4 @@
-// The methods of `ThemisClient` that map to a single API operation. Generated from spec/ by `python -m tools.codegen`: do not edit.
+// The methods that map to a single API operation. Generated from spec/ by `python -m tools.codegen`: do not edit.
 
 import { invoke, invokePaged, namespaceOf, withoutSecrets } from "../calls.js";
 import type { ClientCore } from "../core.js";
@@ -16,7 +16,6 @@ import {
   untilReady,
 } from "../provisioning.js";
 import {
-  bindOptions,
   checkChoice,
   checkJsonSchema,
   checkName,
@@ -1463,107 +1462,13 @@ export function queryAqlBody(options: QueryOptions): Record<string, unknown> {
   };
 }
 
-/** The client methods that map to a single API operation. */
-export abstract class OperationMethods {
+/** The methods that `db.admin` and `ThemisClient` share. */
+export abstract class AdministrativeMethods {
   readonly #core: ClientCore;
 
   /** @internal */
   constructor(core: ClientCore) {
     this.#core = core;
-  }
-
-  /**
-   * Search a collection for what a user typed.
-   *
-   * Returns one page of the best matches, their total, and optionally facets
-   * and highlights. It tolerates typos, and completes the last word. With
-   * `vector`, the ranking by text and the ranking by similarity are fused. The
-   * search runs as one AQL statement, which the response includes. It needs
-   * release 0.7.
-   *
-   * @param collection The collection.
-   * @param query What the user typed: up to 1,024 words, `"quoted phrases"`
-   * that are required, and `-words` that are excluded. A blank query matches
-   * every document that passes the filter.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async search(collection: string, query: string, options: SearchOptions = {}): Promise<SearchResponse> {
-    checkOptionNames(options, [
-      ...CALL_OPTIONS,
-      "namespace",
-      "fields",
-      "analyzer",
-      "operator",
-      "typos",
-      "prefix",
-      "synonyms",
-      "stopWords",
-      "filter",
-      "arrayMatching",
-      "facets",
-      "facetLimit",
-      "highlight",
-      "vector",
-      "vectorField",
-      "vectorWeight",
-      "metric",
-      "candidates",
-      "limit",
-      "offset",
-      "consistency",
-      "maxLagMs",
-    ]);
-    return invoke(this.#core, "search", isSearchResponse, options, {
-      body: {
-        collection: checkName(collection, "collection"),
-        query,
-        fields: options.fields,
-        analyzer: options.analyzer,
-        operator: ifDefined(checkChoice, options.operator, "operator", Object.values(SearchOperator)),
-        typos: options.typos,
-        prefix: options.prefix,
-        synonyms: options.synonyms,
-        stop_words: options.stopWords,
-        filter: options.filter,
-        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
-        facets: options.facets,
-        facet_limit: options.facetLimit,
-        highlight: options.highlight,
-        vector: options.vector,
-        vector_field: options.vectorField,
-        vector_weight: options.vectorWeight,
-        metric: ifDefined(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
-        candidates: options.candidates,
-        limit: options.limit,
-        offset: options.offset,
-        consistency: ifDefined(checkChoice, options.consistency, "consistency", Object.values(ReadLevel)),
-        max_lag_ms: options.maxLagMs,
-        namespace: namespaceOf(this.#core, options.namespace),
-      },
-    });
-  }
-
-  /**
-   * Return the next number of a sequence.
-   *
-   * A sequence starts at 1 on first use. Each number is returned once, and is
-   * greater than all that were returned before the call. A transaction that
-   * aborts does not give its numbers back.
-   *
-   * @param sequence The name of the sequence.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
-   */
-  async nextValue(sequence: string, options: WriteOptions & NamespaceOption = {}): Promise<number> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "nextValue", isSequenceValue, options, {
-      path: { sequence: checkName(sequence, "sequence") },
-    });
-    return response.value;
   }
 
   /**
@@ -2177,24 +2082,6 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Count the entities of a collection.
-   *
-   * Returns the total and the count per shard. Shards are read at slightly
-   * different moments.
-   *
-   * @param collection The name of the collection.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   */
-  async countCollection(collection: string, options: ReadOptions & NamespaceOption = {}): Promise<CollectionCount> {
-    checkOptionNames(options, [...READ_OPTIONS, "namespace"]);
-    return invoke(this.#core, "countCollection", isCollectionCount, options, {
-      path: { collection: checkName(collection, "collection") },
-    });
-  }
-
-  /**
    * List the schema changes of a namespace.
    *
    * The unfinished ones and the last few that have ended, in the order of their
@@ -2455,128 +2342,6 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Find the entities reachable from an entity.
-   *
-   * Follows edges from `start` and returns each entity reached once, nearest
-   * first, excluding the start. Missing entities are omitted, but the traversal
-   * continues through them.
-   *
-   * @param start The entity to begin at: its URN, or its collection and key as
-   * in `airports/JFK`.
-   * @param maxDepth The maximum depth in edges. Default: 3.
-   * @param edgeType The collection of the edges to follow. Default: all
-   * collections of model graph in the namespace.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async graphTraverse(
-    start: string,
-    maxDepth?: number,
-    edgeType?: string,
-    options: GraphTraverseOptions = {},
-  ): Promise<string[]> {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "minDepth", "direction", "limit", "ids"]);
-    const response = await invoke(this.#core, "graphTraverse", isGraphNodes, options, {
-      body: {
-        start,
-        max_depth: maxDepth,
-        edge_type: ifDefined(checkName, edgeType, "edge type"),
-        min_depth: options.minDepth,
-        direction: ifDefined(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
-        limit: options.limit,
-        ids: options.ids,
-        namespace: namespaceOf(this.#core, options.namespace),
-      },
-    });
-    return [...response.nodes];
-  }
-
-  /**
-   * Find paths between two entities.
-   *
-   * Returns the shortest path from `start` to `target`, or the `k` shortest,
-   * best first; no path visits an entity twice. With `weight`, paths are ranked
-   * by the sum of that edge attribute. Paths through missing entities are
-   * omitted.
-   *
-   * @param start Where the paths begin: a URN, or a collection and a key as in
-   * `airports/JFK`.
-   * @param target Where they end, likewise.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async graphPaths(start: string, target: string, options: GraphPathsOptions = {}): Promise<GraphPath[]> {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "k", "weight", "edgeType", "direction"]);
-    const response = await invoke(this.#core, "graphPaths", isGraphPathList, options, {
-      body: {
-        start,
-        target,
-        k: options.k,
-        weight: options.weight,
-        edge_type: ifDefined(checkName, options.edgeType, "edge type"),
-        direction: ifDefined(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
-        namespace: namespaceOf(this.#core, options.namespace),
-      },
-    });
-    return [...response.paths];
-  }
-
-  /**
-   * Find the nearest neighbors of a vector.
-   *
-   * Returns up to `k` documents that match `filter` and whose vectors are
-   * nearest to `embedding`. The search sees every earlier write, and skips
-   * entities without a vector of this dimension. In large collections it is
-   * approximate: see `recall`. If documents exist but none has a vector of this
-   * dimension in `attribute`, it fails with `invalid_body`.
-   *
-   * @param embedding The vector.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async vectorSearch(embedding: ArrayLike<number>, options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
-    checkOptionNames(options, [
-      ...CALL_OPTIONS,
-      "namespace",
-      "k",
-      "filter",
-      "collection",
-      "attribute",
-      "metric",
-      "recall",
-      "text",
-      "textAttribute",
-      "analyzer",
-      "textAttributes",
-      "arrayMatching",
-    ]);
-    const response = await invoke(this.#core, "vectorSearch", isVectorMatches, options, {
-      body: {
-        embedding,
-        k: options.k,
-        filter: options.filter,
-        collection: ifDefined(checkName, options.collection, "collection"),
-        attribute: options.attribute,
-        metric: ifDefined(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
-        recall: options.recall,
-        text: options.text,
-        text_attribute: options.textAttribute,
-        analyzer: options.analyzer,
-        text_attributes: options.textAttributes,
-        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
-        namespace: namespaceOf(this.#core, options.namespace),
-      },
-    });
-    return [...response.results];
-  }
-
-  /**
    * Downsample points into another collection.
    *
    * Appends one point per series and window to `into`, which is created if
@@ -2704,53 +2469,6 @@ export abstract class OperationMethods {
   }
 
   /**
-   * Read raw or aggregated time-series points.
-   *
-   * Returns the points of all series that match `tags`, raw or with
-   * `aggregates` per window of `every`. The query sees every earlier write.
-   *
-   * @param collection A collection of model timeseries.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   */
-  async queryPoints(collection: string, options: QueryPointsOptions = {}): Promise<SeriesFound[]> {
-    checkOptionNames(options, [
-      ...CALL_OPTIONS,
-      "namespace",
-      "tags",
-      "from",
-      "to",
-      "fields",
-      "every",
-      "aggregates",
-      "fill",
-      "by",
-      "zone",
-      "unit",
-    ]);
-    const response = await invoke(this.#core, "queryPoints", isPointsFound, options, {
-      body: {
-        collection: checkName(collection, "collection"),
-        tags: options.tags,
-        from: options.from,
-        to: options.to,
-        fields: options.fields,
-        every: options.every,
-        aggregates: options.aggregates,
-        fill: options.fill,
-        by: options.by,
-        zone: options.zone,
-        unit: ifDefined(checkChoice, options.unit, "unit", Object.values(TimeUnit)),
-        namespace: namespaceOf(this.#core, options.namespace),
-      },
-    });
-    return [...response.series];
-  }
-
-  /**
    * List the running queries.
    *
    * Covers all responding nodes; `missing` lists the others.
@@ -2864,17 +2582,6 @@ export abstract class OperationMethods {
   async slowQueries(options: CallOptions = {}): Promise<QueryList> {
     checkOptionNames(options, CALL_OPTIONS);
     return invoke(this.#core, "querySlow", isQueryList, options);
-  }
-
-  /**
-   * Describe the query language.
-   *
-   * The data that an editor needs for highlighting, completion and help, for
-   * this server's version of AQL.
-   */
-  async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "queryLanguage", isQueryLanguage, options);
   }
 
   /**
@@ -3253,254 +2960,6 @@ export abstract class OperationMethods {
   }
 
   /**
-   * List the shards for administration.
-   *
-   * Returns each shard's primary, replicas, health, token ranges and key count.
-   * The list is wrapped in an object so that members can be added.
-   * `unreachable` lists the nodes that are down; `key_count_known` is false if
-   * a shard's keys could not be counted.
-   */
-  async adminTopology(options: CallOptions = {}): Promise<AdminTopology> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminTopology", isAdminTopology, options);
-  }
-
-  /**
-   * Get a node's metrics for a dashboard.
-   *
-   * Returns short series for the last minutes and totals since startup, for the
-   * responding node or the one in `nodeId`. For monitoring use /metrics.
-   *
-   * @throws NotFoundError: The cluster has no node of this id.
-   */
-  async adminMetrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
-    checkOptionNames(options, [...CALL_OPTIONS, "nodeId", "span", "nodes"]);
-    return invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
-      query: {
-        node_id: ifDefined(checkName, options.nodeId, "node id"),
-        span: ifDefined(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
-        nodes: ifDefined(checkText, options.nodes, "nodes", /^all$/, "the word all"),
-      },
-    });
-  }
-
-  /**
-   * Get the metrics history of all nodes.
-   *
-   * For charts without Prometheus. Each node retains its own metrics across
-   * restarts: every 5 seconds for 15 minutes, every minute for 6 hours and
-   * every 10 minutes for 7 days. The responding node collects the others';
-   * `missing` lists those that do not respond in time.
-   */
-  async adminHistory(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
-    checkOptionNames(options, [...CALL_OPTIONS, "minutes"]);
-    return invoke(this.#core, "adminHistory", isAdminHistory, options, {
-      query: { minutes: options.minutes },
-    });
-  }
-
-  /**
-   * Get the cluster status.
-   *
-   * A summary of node and shard health and metadata availability. `findings`
-   * lists problems, most severe first, and is empty if there are none.
-   */
-  async adminStatus(options: CallOptions = {}): Promise<ClusterStatus> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminStatus", isClusterStatus, options);
-  }
-
-  /**
-   * List the nodes.
-   *
-   * Returns each node's location, health, replica and leader counts, and disk.
-   * All nodes are queried concurrently; one that does not respond has
-   * `reachable: false` and its last reported values.
-   */
-  async adminNodes(options: CallOptions = {}): Promise<ClusterNodeList> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNodes", isClusterNodeList, options);
-  }
-
-  /**
-   * Describe a node.
-   *
-   * Returns the node's `adminNodes` entry and, if it responds, its own report:
-   * uptime, peer connections and replicas.
-   *
-   * @param nodeId The id of the node.
-   * @throws NotFoundError: The cluster has no node of this id.
-   */
-  async adminNode(nodeId: string, options: CallOptions = {}): Promise<ClusterNodeDetail> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
-      path: { node_id: checkName(nodeId, "node id") },
-    });
-  }
-
-  /**
-   * Remove a node from the cluster.
-   *
-   * Removes the node from the topology permanently: the others reject it, and
-   * it can rejoin only with an empty data directory. Without `force=true` the
-   * node must be drained. With it, its replicas are abandoned and rebuilt
-   * elsewhere; use that for a permanently lost node. A node with a shard's only
-   * voter is never removed. Repeating the request returns node_not_found.
-   *
-   * @param nodeId The id of the node.
-   * @throws NotFoundError: The cluster has no node of this id.
-   * @throws ConflictError: The node cannot be drained or removed because it
-   * holds data that no other node would have; `detail` says which. Nothing was
-   * changed.
-   */
-  async adminRemoveNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
-    checkOptionNames(options, [...CALL_OPTIONS, "force"]);
-    return invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
-      path: { node_id: checkName(nodeId, "node id") },
-      query: { force: options.force || undefined },
-    });
-  }
-
-  /**
-   * Drain a node.
-   *
-   * The node becomes `leaving`: it transfers its leaderships, and its replicas
-   * are rebuilt on other nodes, one at a time per shard, and then removed. It
-   * keeps serving meanwhile. The request is idempotent and returns at once; the
-   * node is drained when all `replicas` counts of `adminNode` are 0.
-   *
-   * @param nodeId The id of the node.
-   * @throws NotFoundError: The cluster has no node of this id.
-   * @throws ConflictError: The node cannot be drained or removed because it
-   * holds data that no other node would have; `detail` says which. Nothing was
-   * changed.
-   */
-  async adminDrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
-      path: { node_id: checkName(nodeId, "node id") },
-    });
-  }
-
-  /**
-   * Cancel the draining of a node.
-   *
-   * The node is `up` again and keeps its remaining replicas; rebalancing may
-   * move others back. The request is idempotent.
-   *
-   * @param nodeId The id of the node.
-   * @throws NotFoundError: The cluster has no node of this id.
-   */
-  async adminUndrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
-      path: { node_id: checkName(nodeId, "node id") },
-    });
-  }
-
-  /**
-   * List the shards with their replicas.
-   *
-   * Returns each shard's leader and the progress of its replicas. Only the
-   * leader knows that progress: if it does not respond, `match` and
-   * `lag_entries` are missing. Unresponsive nodes are listed.
-   */
-  async adminShards(options: CallOptions = {}): Promise<ClusterShardList> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShards", isClusterShardList, options);
-  }
-
-  /**
-   * Describe a shard.
-   *
-   * Returns the shard's `adminShards` entry, querying only the nodes with a
-   * replica. A replica change is complete when `settled` is true.
-   *
-   * @param shardId The id of the shard. `metadata` is the Raft group of
-   * embedded metadata.
-   * @throws NotFoundError: The topology has no shard of this id.
-   */
-  async adminShard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShard", isClusterShard, options, {
-      path: { shard_id: checkName(shardId, "shard id") },
-    });
-  }
-
-  /**
-   * Transfer the leadership of a shard.
-   *
-   * Transfers it to `target`, or by default to the most current voter. The
-   * leader brings that node up to date and triggers its election; writes pause
-   * briefly and none fails. Returns once the target leads, at once if it
-   * already does. Automatic balancing may move the leader again.
-   *
-   * @param shardId The id of the shard. `metadata` is the Raft group of
-   * embedded metadata.
-   * @throws NotFoundError: The cluster has no node of this id. The topology has
-   * no shard of this id.
-   * @throws ConflictError: Leadership cannot be transferred to this node, or
-   * the transfer timed out; `detail` says why. The leader is unchanged unless
-   * the shard has since elected another.
-   */
-  async adminTransferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
-    checkOptionNames(options, [...CALL_OPTIONS, "target"]);
-    return invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
-      path: { shard_id: checkName(shardId, "shard id") },
-      body: { target: ifDefined(checkName, options.target, "target") },
-    });
-  }
-
-  /**
-   * Move a replica of a shard to another node.
-   *
-   * The topology records the new placement at once, and the shard then applies
-   * it: a learner catches up on `target`, the two swap roles in one step (joint
-   * consensus), and the replica on `source` is removed. Without `target` the
-   * cluster chooses a node. The move is complete when `settled` of `adminShard`
-   * is true. It has no effect if `target` has already replaced `source`, and is
-   * rejected for a leaderless shard unless `force` is true.
-   *
-   * @param shardId The id of the shard. `metadata` is the Raft group of
-   * embedded metadata.
-   * @param source The node that holds the replica now.
-   * @throws NotFoundError: The cluster has no node of this id. The topology has
-   * no shard of this id.
-   * @throws ConflictError: The requested replica placement is not possible;
-   * `detail` says why. Nothing was changed.
-   */
-  async adminReplaceReplica(
-    shardId: string,
-    source: string,
-    options: AdminReplaceReplicaOptions = {},
-  ): Promise<ShardChanged> {
-    checkOptionNames(options, [...CALL_OPTIONS, "target", "force"]);
-    return invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
-      path: { shard_id: checkName(shardId, "shard id") },
-      body: {
-        source: checkName(source, "source"),
-        target: ifDefined(checkName, options.target, "target"),
-        force: options.force,
-      },
-    });
-  }
-
-  /**
-   * Set the replication factor.
-   *
-   * The cluster adds or removes replicas until each shard has this many voters,
-   * limited by the number of nodes. Prefer odd numbers: four replicas tolerate
-   * no more failures than three. Returns at once; `unsettled` of `adminStatus`
-   * lists the shards still changing.
-   *
-   * @param replicas The desired number of voters per shard.
-   */
-  async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
-    checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
-  }
-
-  /**
    * Describe how one can log in.
    *
    * For a login page. Passwords always work; `oidc` is present if the node has
@@ -3509,56 +2968,6 @@ export abstract class OperationMethods {
   async getLoginMethods(options: CallOptions = {}): Promise<LoginMethods> {
     checkOptionNames(options, CALL_OPTIONS);
     return invoke(this.#core, "getLoginMethods", isLoginMethods, options);
-  }
-
-  /**
-   * Log in with a password.
-   *
-   * Returns a session: a token that lasts 12 hours, and ends earlier with a
-   * logout or a new password. Wrong passwords are limited per client address. A
-   * one-time password, such as that of a new cluster's `admin`, needs
-   * `newPassword`. An SDK client does not adopt the session: to use one, create
-   * the client with a user and a password.
-   */
-  async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
-    checkOptionNames(options, [...CALL_OPTIONS, "user", "password", "newPassword"]);
-    const response = await invoke(this.#core, "logIn", isAccessTokenCreated, options, {
-      body: {
-        user: checkText(options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
-        password: options.password,
-        new_password: options.newPassword,
-      },
-    });
-    return withoutSecrets(response, "token");
-  }
-
-  /**
-   * Complete a login at the OIDC provider.
-   *
-   * Exchanges an authorization code (PKCE with S256) for the provider's ID
-   * token, which then serves as a bearer token until it expires. A code works
-   * once. The caller must have checked the `state` that came with it.
-   */
-  async logInWithOidc(options: LogInWithOidcOptions): Promise<OidcToken> {
-    checkOptionNames(options, [...CALL_OPTIONS, "code", "codeVerifier", "redirectUri"]);
-    const response = await invoke(this.#core, "logInWithOidc", isOidcToken, options, {
-      body: { code: options.code, code_verifier: options.codeVerifier, redirect_uri: options.redirectUri },
-    });
-    return withoutSecrets(response, "token");
-  }
-
-  /**
-   * End the session of this request.
-   *
-   * Without a session, also with an API token, it returns token_not_found.
-   *
-   * @throws NotFoundError: The caller manages no valid session or API token
-   * with this id.
-   */
-  async logOut(options: CallOptions = {}): Promise<string> {
-    checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "logOut", isAccessTokenRevoked, options);
-    return response.revoked;
   }
 
   /**
@@ -3931,6 +3340,911 @@ export abstract class OperationMethods {
       query: { heads: options.heads },
     });
   }
+}
+
+/** The administration of a database: `db.admin`. */
+export class Admin extends AdministrativeMethods {
+  readonly #core: ClientCore;
+
+  /** @internal */
+  constructor(core: ClientCore) {
+    super(core);
+    this.#core = core;
+  }
+
+  /**
+   * List the shards for administration.
+   *
+   * Returns each shard's primary, replicas, health, token ranges and key count.
+   * The list is wrapped in an object so that members can be added.
+   * `unreachable` lists the nodes that are down; `key_count_known` is false if
+   * a shard's keys could not be counted.
+   */
+  async topology(options: CallOptions = {}): Promise<AdminTopology> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminTopology", isAdminTopology, options);
+  }
+
+  /**
+   * Get a node's metrics for a dashboard.
+   *
+   * Returns short series for the last minutes and totals since startup, for the
+   * responding node or the one in `nodeId`. For monitoring use /metrics.
+   *
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async metrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
+    checkOptionNames(options, [...CALL_OPTIONS, "nodeId", "span", "nodes"]);
+    return invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
+      query: {
+        node_id: ifDefined(checkName, options.nodeId, "node id"),
+        span: ifDefined(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
+        nodes: ifDefined(checkText, options.nodes, "nodes", /^all$/, "the word all"),
+      },
+    });
+  }
+
+  /**
+   * Get the metrics history of all nodes.
+   *
+   * For charts without Prometheus. Each node retains its own metrics across
+   * restarts: every 5 seconds for 15 minutes, every minute for 6 hours and
+   * every 10 minutes for 7 days. The responding node collects the others';
+   * `missing` lists those that do not respond in time.
+   */
+  async history(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
+    checkOptionNames(options, [...CALL_OPTIONS, "minutes"]);
+    return invoke(this.#core, "adminHistory", isAdminHistory, options, {
+      query: { minutes: options.minutes },
+    });
+  }
+
+  /**
+   * Get the cluster status.
+   *
+   * A summary of node and shard health and metadata availability. `findings`
+   * lists problems, most severe first, and is empty if there are none.
+   */
+  async status(options: CallOptions = {}): Promise<ClusterStatus> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminStatus", isClusterStatus, options);
+  }
+
+  /**
+   * List the nodes.
+   *
+   * Returns each node's location, health, replica and leader counts, and disk.
+   * All nodes are queried concurrently; one that does not respond has
+   * `reachable: false` and its last reported values.
+   */
+  async nodes(options: CallOptions = {}): Promise<ClusterNodeList> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminNodes", isClusterNodeList, options);
+  }
+
+  /**
+   * Describe a node.
+   *
+   * Returns the node's `nodes` entry and, if it responds, its own report:
+   * uptime, peer connections and replicas.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async node(nodeId: string, options: CallOptions = {}): Promise<ClusterNodeDetail> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * Remove a node from the cluster.
+   *
+   * Removes the node from the topology permanently: the others reject it, and
+   * it can rejoin only with an empty data directory. Without `force=true` the
+   * node must be drained. With it, its replicas are abandoned and rebuilt
+   * elsewhere; use that for a permanently lost node. A node with a shard's only
+   * voter is never removed. Repeating the request returns node_not_found.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
+   */
+  async removeNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
+    checkOptionNames(options, [...CALL_OPTIONS, "force"]);
+    return invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+      query: { force: options.force || undefined },
+    });
+  }
+
+  /**
+   * Drain a node.
+   *
+   * The node becomes `leaving`: it transfers its leaderships, and its replicas
+   * are rebuilt on other nodes, one at a time per shard, and then removed. It
+   * keeps serving meanwhile. The request is idempotent and returns at once; the
+   * node is drained when all `replicas` counts of `node` are 0.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
+   */
+  async drainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * Cancel the draining of a node.
+   *
+   * The node is `up` again and keeps its remaining replicas; rebalancing may
+   * move others back. The request is idempotent.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async undrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * List the shards with their replicas.
+   *
+   * Returns each shard's leader and the progress of its replicas. Only the
+   * leader knows that progress: if it does not respond, `match` and
+   * `lag_entries` are missing. Unresponsive nodes are listed.
+   */
+  async shards(options: CallOptions = {}): Promise<ClusterShardList> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminShards", isClusterShardList, options);
+  }
+
+  /**
+   * Describe a shard.
+   *
+   * Returns the shard's `shards` entry, querying only the nodes with a
+   * replica. A replica change is complete when `settled` is true.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @throws NotFoundError: The topology has no shard of this id.
+   */
+  async shard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminShard", isClusterShard, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+    });
+  }
+
+  /**
+   * Transfer the leadership of a shard.
+   *
+   * Transfers it to `target`, or by default to the most current voter. The
+   * leader brings that node up to date and triggers its election; writes pause
+   * briefly and none fails. Returns once the target leads, at once if it
+   * already does. Automatic balancing may move the leader again.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @throws NotFoundError: The cluster has no node of this id. The topology has
+   * no shard of this id.
+   * @throws ConflictError: Leadership cannot be transferred to this node, or
+   * the transfer timed out; `detail` says why. The leader is unchanged unless
+   * the shard has since elected another.
+   */
+  async transferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
+    checkOptionNames(options, [...CALL_OPTIONS, "target"]);
+    return invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+      body: { target: ifDefined(checkName, options.target, "target") },
+    });
+  }
+
+  /**
+   * Move a replica of a shard to another node.
+   *
+   * The topology records the new placement at once, and the shard then applies
+   * it: a learner catches up on `target`, the two swap roles in one step (joint
+   * consensus), and the replica on `source` is removed. Without `target` the
+   * cluster chooses a node. The move is complete when `settled` of `shard`
+   * is true. It has no effect if `target` has already replaced `source`, and is
+   * rejected for a leaderless shard unless `force` is true.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @param source The node that holds the replica now.
+   * @throws NotFoundError: The cluster has no node of this id. The topology has
+   * no shard of this id.
+   * @throws ConflictError: The requested replica placement is not possible;
+   * `detail` says why. Nothing was changed.
+   */
+  async replaceReplica(
+    shardId: string,
+    source: string,
+    options: AdminReplaceReplicaOptions = {},
+  ): Promise<ShardChanged> {
+    checkOptionNames(options, [...CALL_OPTIONS, "target", "force"]);
+    return invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+      body: {
+        source: checkName(source, "source"),
+        target: ifDefined(checkName, options.target, "target"),
+        force: options.force,
+      },
+    });
+  }
+
+  /**
+   * Set the replication factor.
+   *
+   * The cluster adds or removes replicas until each shard has this many voters,
+   * limited by the number of nodes. Prefer odd numbers: four replicas tolerate
+   * no more failures than three. Returns at once; `unsettled` of `status`
+   * lists the shards still changing.
+   *
+   * @param replicas The desired number of voters per shard.
+   */
+  async setReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+  }
+
+  /**
+   * List the join tokens.
+   *
+   * Lists the valid tokens by creation time. Their secrets are not stored.
+   */
+  async joinTokens(options: CallOptions = {}): Promise<JoinToken[]> {
+    checkOptionNames(options, CALL_OPTIONS);
+    const response = await invoke(this.#core, "adminJoinTokens", isJoinTokenList, options);
+    return [...response.items];
+  }
+
+  /**
+   * Create a join token.
+   *
+   * Nodes can join with the token until it expires or is revoked. It is
+   * returned only once: the cluster stores its hash. Pass it to
+   * `themis-server start --join` in a file. Repeating the request creates
+   * another token.
+   */
+  async createJoinToken(options: AdminCreateJoinTokenOptions = {}): Promise<JoinTokenCreated> {
+    checkOptionNames(options, [...CALL_OPTIONS, "ttlS", "description"]);
+    const response = await invoke(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
+      body: { ttl_s: options.ttlS, description: options.description },
+    });
+    return withoutSecrets(response, "token");
+  }
+
+  /**
+   * Revoke a join token.
+   *
+   * No further node can join with it; existing members are unaffected.
+   * Repeating the request returns join_token_not_found.
+   *
+   * @param tokenId The id of the join token, as listed; not the token itself,
+   * which is a secret.
+   * @throws NotFoundError: No join token has this id.
+   */
+  async revokeJoinToken(tokenId: string, options: CallOptions = {}): Promise<string> {
+    checkOptionNames(options, CALL_OPTIONS);
+    const response = await invoke(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
+      path: { token_id: checkName(tokenId, "token id") },
+    });
+    return response.revoked;
+  }
+}
+
+/** The client methods that map to a single API operation. */
+export class OperationMethods extends AdministrativeMethods {
+  readonly #core: ClientCore;
+
+  /** @internal */
+  constructor(core: ClientCore) {
+    super(core);
+    this.#core = core;
+  }
+
+  /**
+   * Search a collection for what a user typed.
+   *
+   * Returns one page of the best matches, their total, and optionally facets
+   * and highlights. It tolerates typos, and completes the last word. With
+   * `vector`, the ranking by text and the ranking by similarity are fused. The
+   * search runs as one AQL statement, which the response includes. It needs
+   * release 0.7.
+   *
+   * @param collection The collection.
+   * @param query What the user typed: up to 1,024 words, `"quoted phrases"`
+   * that are required, and `-words` that are excluded. A blank query matches
+   * every document that passes the filter.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async search(collection: string, query: string, options: SearchOptions = {}): Promise<SearchResponse> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "fields",
+      "analyzer",
+      "operator",
+      "typos",
+      "prefix",
+      "synonyms",
+      "stopWords",
+      "filter",
+      "arrayMatching",
+      "facets",
+      "facetLimit",
+      "highlight",
+      "vector",
+      "vectorField",
+      "vectorWeight",
+      "metric",
+      "candidates",
+      "limit",
+      "offset",
+      "consistency",
+      "maxLagMs",
+    ]);
+    return invoke(this.#core, "search", isSearchResponse, options, {
+      body: {
+        collection: checkName(collection, "collection"),
+        query,
+        fields: options.fields,
+        analyzer: options.analyzer,
+        operator: ifDefined(checkChoice, options.operator, "operator", Object.values(SearchOperator)),
+        typos: options.typos,
+        prefix: options.prefix,
+        synonyms: options.synonyms,
+        stop_words: options.stopWords,
+        filter: options.filter,
+        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
+        facets: options.facets,
+        facet_limit: options.facetLimit,
+        highlight: options.highlight,
+        vector: options.vector,
+        vector_field: options.vectorField,
+        vector_weight: options.vectorWeight,
+        metric: ifDefined(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
+        candidates: options.candidates,
+        limit: options.limit,
+        offset: options.offset,
+        consistency: ifDefined(checkChoice, options.consistency, "consistency", Object.values(ReadLevel)),
+        max_lag_ms: options.maxLagMs,
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+  }
+
+  /**
+   * Return the next number of a sequence.
+   *
+   * A sequence starts at 1 on first use. Each number is returned once, and is
+   * greater than all that were returned before the call. A transaction that
+   * aborts does not give its numbers back.
+   *
+   * @param sequence The name of the sequence.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The request does not fit an unfinished schema
+   * change, or other work on its collections. Nothing was changed.
+   */
+  async nextValue(sequence: string, options: WriteOptions & NamespaceOption = {}): Promise<number> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
+    const response = await invoke(this.#core, "nextValue", isSequenceValue, options, {
+      path: { sequence: checkName(sequence, "sequence") },
+    });
+    return response.value;
+  }
+
+  /**
+   * Count the entities of a collection.
+   *
+   * Returns the total and the count per shard. Shards are read at slightly
+   * different moments.
+   *
+   * @param collection The name of the collection.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async countCollection(collection: string, options: ReadOptions & NamespaceOption = {}): Promise<CollectionCount> {
+    checkOptionNames(options, [...READ_OPTIONS, "namespace"]);
+    return invoke(this.#core, "countCollection", isCollectionCount, options, {
+      path: { collection: checkName(collection, "collection") },
+    });
+  }
+
+  /**
+   * Find the entities reachable from an entity.
+   *
+   * Follows edges from `start` and returns each entity reached once, nearest
+   * first, excluding the start. Missing entities are omitted, but the traversal
+   * continues through them.
+   *
+   * @param start The entity to begin at: its URN, or its collection and key as
+   * in `airports/JFK`.
+   * @param maxDepth The maximum depth in edges. Default: 3.
+   * @param edgeType The collection of the edges to follow. Default: all
+   * collections of model graph in the namespace.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async graphTraverse(
+    start: string,
+    maxDepth?: number,
+    edgeType?: string,
+    options: GraphTraverseOptions = {},
+  ): Promise<string[]> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "minDepth", "direction", "limit", "ids"]);
+    const response = await invoke(this.#core, "graphTraverse", isGraphNodes, options, {
+      body: {
+        start,
+        max_depth: maxDepth,
+        edge_type: ifDefined(checkName, edgeType, "edge type"),
+        min_depth: options.minDepth,
+        direction: ifDefined(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
+        limit: options.limit,
+        ids: options.ids,
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return [...response.nodes];
+  }
+
+  /**
+   * Find paths between two entities.
+   *
+   * Returns the shortest path from `start` to `target`, or the `k` shortest,
+   * best first; no path visits an entity twice. With `weight`, paths are ranked
+   * by the sum of that edge attribute. Paths through missing entities are
+   * omitted.
+   *
+   * @param start Where the paths begin: a URN, or a collection and a key as in
+   * `airports/JFK`.
+   * @param target Where they end, likewise.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async graphPaths(start: string, target: string, options: GraphPathsOptions = {}): Promise<GraphPath[]> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "k", "weight", "edgeType", "direction"]);
+    const response = await invoke(this.#core, "graphPaths", isGraphPathList, options, {
+      body: {
+        start,
+        target,
+        k: options.k,
+        weight: options.weight,
+        edge_type: ifDefined(checkName, options.edgeType, "edge type"),
+        direction: ifDefined(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return [...response.paths];
+  }
+
+  /**
+   * Find the nearest neighbors of a vector.
+   *
+   * Returns up to `k` documents that match `filter` and whose vectors are
+   * nearest to `embedding`. The search sees every earlier write, and skips
+   * entities without a vector of this dimension. In large collections it is
+   * approximate: see `recall`. If documents exist but none has a vector of this
+   * dimension in `attribute`, it fails with `invalid_body`.
+   *
+   * @param embedding The vector.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws QueryError: The query was cancelled.
+   */
+  async vectorSearch(embedding: ArrayLike<number>, options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "k",
+      "filter",
+      "collection",
+      "attribute",
+      "metric",
+      "recall",
+      "text",
+      "textAttribute",
+      "analyzer",
+      "textAttributes",
+      "arrayMatching",
+    ]);
+    const response = await invoke(this.#core, "vectorSearch", isVectorMatches, options, {
+      body: {
+        embedding,
+        k: options.k,
+        filter: options.filter,
+        collection: ifDefined(checkName, options.collection, "collection"),
+        attribute: options.attribute,
+        metric: ifDefined(checkChoice, options.metric, "metric", Object.values(VectorMetric)),
+        recall: options.recall,
+        text: options.text,
+        text_attribute: options.textAttribute,
+        analyzer: options.analyzer,
+        text_attributes: options.textAttributes,
+        array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return [...response.results];
+  }
+
+  /**
+   * Read raw or aggregated time-series points.
+   *
+   * Returns the points of all series that match `tags`, raw or with
+   * `aggregates` per window of `every`. The query sees every earlier write.
+   *
+   * @param collection A collection of model timeseries.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws ModelMismatchError: The collection's model differs from the one in
+   * the URN or request; `expected` is its actual model.
+   */
+  async queryPoints(collection: string, options: QueryPointsOptions = {}): Promise<SeriesFound[]> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "tags",
+      "from",
+      "to",
+      "fields",
+      "every",
+      "aggregates",
+      "fill",
+      "by",
+      "zone",
+      "unit",
+    ]);
+    const response = await invoke(this.#core, "queryPoints", isPointsFound, options, {
+      body: {
+        collection: checkName(collection, "collection"),
+        tags: options.tags,
+        from: options.from,
+        to: options.to,
+        fields: options.fields,
+        every: options.every,
+        aggregates: options.aggregates,
+        fill: options.fill,
+        by: options.by,
+        zone: options.zone,
+        unit: ifDefined(checkChoice, options.unit, "unit", Object.values(TimeUnit)),
+        namespace: namespaceOf(this.#core, options.namespace),
+      },
+    });
+    return [...response.series];
+  }
+
+  /**
+   * Describe the query language.
+   *
+   * The data that an editor needs for highlighting, completion and help, for
+   * this server's version of AQL.
+   */
+  async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "queryLanguage", isQueryLanguage, options);
+  }
+
+  /**
+   * Log in with a password.
+   *
+   * Returns a session: a token that lasts 12 hours, and ends earlier with a
+   * logout or a new password. Wrong passwords are limited per client address. A
+   * one-time password, such as that of a new cluster's `admin`, needs
+   * `newPassword`. An SDK client does not adopt the session: to use one, create
+   * the client with a user and a password.
+   */
+  async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
+    checkOptionNames(options, [...CALL_OPTIONS, "user", "password", "newPassword"]);
+    const response = await invoke(this.#core, "logIn", isAccessTokenCreated, options, {
+      body: {
+        user: checkText(options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
+        password: options.password,
+        new_password: options.newPassword,
+      },
+    });
+    return withoutSecrets(response, "token");
+  }
+
+  /**
+   * Complete a login at the OIDC provider.
+   *
+   * Exchanges an authorization code (PKCE with S256) for the provider's ID
+   * token, which then serves as a bearer token until it expires. A code works
+   * once. The caller must have checked the `state` that came with it.
+   */
+  async logInWithOidc(options: LogInWithOidcOptions): Promise<OidcToken> {
+    checkOptionNames(options, [...CALL_OPTIONS, "code", "codeVerifier", "redirectUri"]);
+    const response = await invoke(this.#core, "logInWithOidc", isOidcToken, options, {
+      body: { code: options.code, code_verifier: options.codeVerifier, redirect_uri: options.redirectUri },
+    });
+    return withoutSecrets(response, "token");
+  }
+
+  /**
+   * End the session of this request.
+   *
+   * Without a session, also with an API token, it returns token_not_found.
+   *
+   * @throws NotFoundError: The caller manages no valid session or API token
+   * with this id.
+   */
+  async logOut(options: CallOptions = {}): Promise<string> {
+    checkOptionNames(options, CALL_OPTIONS);
+    const response = await invoke(this.#core, "logOut", isAccessTokenRevoked, options);
+    return response.revoked;
+  }
+
+  /**
+   * List the shards for administration.
+   *
+   * Returns each shard's primary, replicas, health, token ranges and key count.
+   * The list is wrapped in an object so that members can be added.
+   * `unreachable` lists the nodes that are down; `key_count_known` is false if
+   * a shard's keys could not be counted.
+   */
+  async adminTopology(options: CallOptions = {}): Promise<AdminTopology> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminTopology", isAdminTopology, options);
+  }
+
+  /**
+   * Get a node's metrics for a dashboard.
+   *
+   * Returns short series for the last minutes and totals since startup, for the
+   * responding node or the one in `nodeId`. For monitoring use /metrics.
+   *
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async adminMetrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
+    checkOptionNames(options, [...CALL_OPTIONS, "nodeId", "span", "nodes"]);
+    return invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
+      query: {
+        node_id: ifDefined(checkName, options.nodeId, "node id"),
+        span: ifDefined(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
+        nodes: ifDefined(checkText, options.nodes, "nodes", /^all$/, "the word all"),
+      },
+    });
+  }
+
+  /**
+   * Get the metrics history of all nodes.
+   *
+   * For charts without Prometheus. Each node retains its own metrics across
+   * restarts: every 5 seconds for 15 minutes, every minute for 6 hours and
+   * every 10 minutes for 7 days. The responding node collects the others';
+   * `missing` lists those that do not respond in time.
+   */
+  async adminHistory(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
+    checkOptionNames(options, [...CALL_OPTIONS, "minutes"]);
+    return invoke(this.#core, "adminHistory", isAdminHistory, options, {
+      query: { minutes: options.minutes },
+    });
+  }
+
+  /**
+   * Get the cluster status.
+   *
+   * A summary of node and shard health and metadata availability. `findings`
+   * lists problems, most severe first, and is empty if there are none.
+   */
+  async adminStatus(options: CallOptions = {}): Promise<ClusterStatus> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminStatus", isClusterStatus, options);
+  }
+
+  /**
+   * List the nodes.
+   *
+   * Returns each node's location, health, replica and leader counts, and disk.
+   * All nodes are queried concurrently; one that does not respond has
+   * `reachable: false` and its last reported values.
+   */
+  async adminNodes(options: CallOptions = {}): Promise<ClusterNodeList> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminNodes", isClusterNodeList, options);
+  }
+
+  /**
+   * Describe a node.
+   *
+   * Returns the node's `adminNodes` entry and, if it responds, its own report:
+   * uptime, peer connections and replicas.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async adminNode(nodeId: string, options: CallOptions = {}): Promise<ClusterNodeDetail> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * Remove a node from the cluster.
+   *
+   * Removes the node from the topology permanently: the others reject it, and
+   * it can rejoin only with an empty data directory. Without `force=true` the
+   * node must be drained. With it, its replicas are abandoned and rebuilt
+   * elsewhere; use that for a permanently lost node. A node with a shard's only
+   * voter is never removed. Repeating the request returns node_not_found.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
+   */
+  async adminRemoveNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
+    checkOptionNames(options, [...CALL_OPTIONS, "force"]);
+    return invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+      query: { force: options.force || undefined },
+    });
+  }
+
+  /**
+   * Drain a node.
+   *
+   * The node becomes `leaving`: it transfers its leaderships, and its replicas
+   * are rebuilt on other nodes, one at a time per shard, and then removed. It
+   * keeps serving meanwhile. The request is idempotent and returns at once; the
+   * node is drained when all `replicas` counts of `adminNode` are 0.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   * @throws ConflictError: The node cannot be drained or removed because it
+   * holds data that no other node would have; `detail` says which. Nothing was
+   * changed.
+   */
+  async adminDrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * Cancel the draining of a node.
+   *
+   * The node is `up` again and keeps its remaining replicas; rebalancing may
+   * move others back. The request is idempotent.
+   *
+   * @param nodeId The id of the node.
+   * @throws NotFoundError: The cluster has no node of this id.
+   */
+  async adminUndrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
+      path: { node_id: checkName(nodeId, "node id") },
+    });
+  }
+
+  /**
+   * List the shards with their replicas.
+   *
+   * Returns each shard's leader and the progress of its replicas. Only the
+   * leader knows that progress: if it does not respond, `match` and
+   * `lag_entries` are missing. Unresponsive nodes are listed.
+   */
+  async adminShards(options: CallOptions = {}): Promise<ClusterShardList> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminShards", isClusterShardList, options);
+  }
+
+  /**
+   * Describe a shard.
+   *
+   * Returns the shard's `adminShards` entry, querying only the nodes with a
+   * replica. A replica change is complete when `settled` is true.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @throws NotFoundError: The topology has no shard of this id.
+   */
+  async adminShard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminShard", isClusterShard, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+    });
+  }
+
+  /**
+   * Transfer the leadership of a shard.
+   *
+   * Transfers it to `target`, or by default to the most current voter. The
+   * leader brings that node up to date and triggers its election; writes pause
+   * briefly and none fails. Returns once the target leads, at once if it
+   * already does. Automatic balancing may move the leader again.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @throws NotFoundError: The cluster has no node of this id. The topology has
+   * no shard of this id.
+   * @throws ConflictError: Leadership cannot be transferred to this node, or
+   * the transfer timed out; `detail` says why. The leader is unchanged unless
+   * the shard has since elected another.
+   */
+  async adminTransferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
+    checkOptionNames(options, [...CALL_OPTIONS, "target"]);
+    return invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+      body: { target: ifDefined(checkName, options.target, "target") },
+    });
+  }
+
+  /**
+   * Move a replica of a shard to another node.
+   *
+   * The topology records the new placement at once, and the shard then applies
+   * it: a learner catches up on `target`, the two swap roles in one step (joint
+   * consensus), and the replica on `source` is removed. Without `target` the
+   * cluster chooses a node. The move is complete when `settled` of `adminShard`
+   * is true. It has no effect if `target` has already replaced `source`, and is
+   * rejected for a leaderless shard unless `force` is true.
+   *
+   * @param shardId The id of the shard. `metadata` is the Raft group of
+   * embedded metadata.
+   * @param source The node that holds the replica now.
+   * @throws NotFoundError: The cluster has no node of this id. The topology has
+   * no shard of this id.
+   * @throws ConflictError: The requested replica placement is not possible;
+   * `detail` says why. Nothing was changed.
+   */
+  async adminReplaceReplica(
+    shardId: string,
+    source: string,
+    options: AdminReplaceReplicaOptions = {},
+  ): Promise<ShardChanged> {
+    checkOptionNames(options, [...CALL_OPTIONS, "target", "force"]);
+    return invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
+      path: { shard_id: checkName(shardId, "shard id") },
+      body: {
+        source: checkName(source, "source"),
+        target: ifDefined(checkName, options.target, "target"),
+        force: options.force,
+      },
+    });
+  }
+
+  /**
+   * Set the replication factor.
+   *
+   * The cluster adds or removes replicas until each shard has this many voters,
+   * limited by the number of nodes. Prefer odd numbers: four replicas tolerate
+   * no more failures than three. Returns at once; `unsettled` of `adminStatus`
+   * lists the shards still changing.
+   *
+   * @param replicas The desired number of voters per shard.
+   */
+  async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
+    checkOptionNames(options, CALL_OPTIONS);
+    return invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+  }
 
   /**
    * List the join tokens.
@@ -3975,479 +4289,5 @@ export abstract class OperationMethods {
       path: { token_id: checkName(tokenId, "token id") },
     });
     return response.revoked;
-  }
-}
-
-/** The collection handle methods that map to a single API operation. */
-export abstract class HandleOperations {
-  /** The client that created this handle. */
-  abstract readonly client: OperationMethods;
-  /** The collection's name. */
-  abstract readonly name: string;
-  /** The collection's namespace. */
-  abstract readonly namespace: string;
-
-  /**
-   * Search a collection for what a user typed.
-   *
-   * Returns one page of the best matches, their total, and optionally facets
-   * and highlights. It tolerates typos, and completes the last word. With
-   * `vector`, the ranking by text and the ranking by similarity are fused. The
-   * search runs as one AQL statement, which the response includes. It needs
-   * release 0.7.
-   *
-   * @param query What the user typed: up to 1,024 words, `"quoted phrases"`
-   * that are required, and `-words` that are excluded. A blank query matches
-   * every document that passes the filter.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async search(query: string, options: Omit<SearchOptions, "namespace"> = {}): Promise<SearchResponse> {
-    return this.client.search(this.name, query, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Create a collection.
-   *
-   * The model is fixed for the life of the collection. Its name is unique in
-   * the namespace across models: an existing name is 409 collection_exists, or
-   * collection_model_mismatch if that collection has another model. A `writer`
-   * may create a collection that its first write would create: one with default
-   * options.
-   *
-   * @param model Its model.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws AlreadyExistsError: A collection of this name and this model exists
-   * already in the namespace.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
-   */
-  async create(model: Model, options: Omit<CreateCollectionOptions, "namespace"> = {}): Promise<Collection> {
-    return this.client.createCollection(this.name, model, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Describe a collection.
-   *
-   * Returns its model, options and creation time.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   */
-  async describe(options: CallOptions = {}): Promise<Collection> {
-    return this.client.getCollection(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Change the options of a collection.
-   *
-   * Options omitted from the body are unchanged. The model cannot be changed.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
-   */
-  async alter(options: Omit<AlterCollectionOptions, "namespace"> = {}): Promise<Collection> {
-    return this.client.alterCollection(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Drop a collection with its data.
-   *
-   * After the response no read finds the collection's entities; disk space is
-   * reclaimed in the background. A collection that another one refers to, or
-   * that is part of a graph with integrity, cannot be dropped.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
-   */
-  async drop(options: WriteOptions = {}): Promise<string> {
-    return this.client.dropCollection(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Remove all entities of a collection.
-   *
-   * Atomic, and its duration does not depend on the collection's size. Options,
-   * indexes and schema stay; the collection gets a new id, and positions in its
-   * change feed expire. It is refused while another collection refers to its
-   * documents by a foreign key or a graph with integrity.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: A restore cannot go on with the cluster as it is. A
-   * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed. The request does not
-   * fit an unfinished schema change, or other work on its collections. Nothing
-   * was changed.
-   */
-  async truncate(options: WriteOptions = {}): Promise<Collection> {
-    return this.client.truncateCollection(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Rename a collection.
-   *
-   * No data is copied. Keys, versions, options, indexes and schema stay, and
-   * foreign keys and graph definitions follow. Ids and URNs contain the name,
-   * so it is refused while edges refer to the collection's documents. Existing
-   * handles keep the old name, which is free for a new collection.
-   *
-   * @param name The new name, in the same namespace.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws AlreadyExistsError: A collection of this name and this model exists
-   * already in the namespace.
-   * @throws ConflictError: A restore cannot go on with the cluster as it is. A
-   * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed. The request does not
-   * fit an unfinished schema change, or other work on its collections. Nothing
-   * was changed.
-   */
-  async rename(name: string, options: WriteOptions = {}): Promise<Collection> {
-    return this.client.renameCollection(this.name, name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * List the indexes of a collection.
-   *
-   * In creation order, with their build progress.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   */
-  async listIndexes(options: CallOptions = {}): Promise<Index[]> {
-    return this.client.listIndexes(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Create an index.
-   *
-   * The index is built online, and queries use it once it is complete. If an
-   * identical index exists, it is returned. A unique index guarantees
-   * uniqueness once it is `ready`. Over duplicates it becomes `failed`; create
-   * it again after removing them.
-   *
-   * The fields are attribute paths. A dot descends into an object and `[*]`
-   * expands an array: an index on `tags[*]` serves `FILTER "new" IN doc.tags`.
-   * A compound index serves equality predicates on its leading fields, and a
-   * range on the next.
-   *
-   * A field may also be a deterministic AQL expression in which names are
-   * attributes: `LOWER(email)` serves `FILTER LOWER(doc.email) == @x`. With
-   * `where`, the index serves the queries whose filters imply that condition.
-   *
-   * An index of type `vector` or `fulltext` is on top-level attributes. Every
-   * node builds it for its replicas, and a search waits for that. Without such
-   * an index, the first search builds one.
-   *
-   * @param fields The indexed attributes and expressions, in order.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: The collection has an index with this name and a
-   * different definition. The collection has reached its limit of `limit`
-   * indexes. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
-   */
-  async createIndex(fields: readonly string[], options: Omit<CreateIndexOptions, "namespace"> = {}): Promise<Index> {
-    return this.client.createIndex(this.name, fields, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Describe an index.
-   *
-   * Returns its fields and build progress.
-   *
-   * @param index The name of the index.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws NotFoundError: The collection has no index of this name.
-   */
-  async getIndex(index: string, options: CallOptions = {}): Promise<Index> {
-    return this.client.getIndex(this.name, index, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Drop an index.
-   *
-   * Queries continue without it. Its disk space is reclaimed in the background.
-   *
-   * @param index The name of the index.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws NotFoundError: The collection has no index of this name.
-   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
-   */
-  async dropIndex(index: string, options: WriteOptions = {}): Promise<string> {
-    return this.client.dropIndex(this.name, index, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Verify an index against the documents.
-   *
-   * Every node compares its local collection and index, and reports missing and
-   * surplus entries. Reads and writes continue. It takes some seconds per
-   * million documents, so allow enough time. Drop and recreate an index that is
-   * not sound. Not for the types `vector` and `fulltext`.
-   *
-   * @param index The name of the index.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws NotFoundError: The collection has no index of this name.
-   */
-  async verifyIndex(index: string, options: CallOptions = {}): Promise<IndexVerified> {
-    return this.client.verifyIndex(this.name, index, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Sample documents to discover their fields.
-   *
-   * Samples documents from across the collection and returns their fields and
-   * types, most frequent first. Object members have paths (`address.city`), and
-   * array elements a star (`tags[*]`).
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   */
-  async sampleFields(options: Omit<SampleFieldsOptions, "namespace"> = {}): Promise<FieldSample> {
-    return this.client.sampleFields(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Describe the schema of a collection.
-   *
-   * Returns the schema, and whether existing documents conform to it.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws NotFoundError: The collection has no schema.
-   */
-  async getSchema(options: CallOptions = {}): Promise<CollectionSchema> {
-    return this.client.getSchema(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Set the schema of a collection.
-   *
-   * After the response, every write is validated, on every node and route.
-   * Existing documents are kept and validated in the background. The schema
-   * replaces any previous one.
-   *
-   * @param schema A JSON Schema (2020-12). References resolve only within it,
-   * by pointer, `$id` or `$anchor`. A `default` fills a missing attribute at
-   * any depth. Patterns are ECMA-262; `format` is not enforced by default.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: The collection has reached its limit of `limit`
-   * indexes. A foreign key, or a graph with integrity, depends on the
-   * collection, index or primary key; `detail` names it. Nothing was changed.
-   * The request does not fit an unfinished schema change, or other work on its
-   * collections. Nothing was changed.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   */
-  async setSchema(
-    schema: Record<string, unknown>,
-    options: Omit<SetSchemaOptions, "namespace"> = {},
-  ): Promise<CollectionSchema> {
-    return this.client.setSchema(this.name, schema, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Drop the schema of a collection.
-   *
-   * Documents stay as they are.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws NotFoundError: The collection has no schema.
-   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
-   */
-  async dropSchema(options: WriteOptions = {}): Promise<string> {
-    return this.client.dropSchema(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Find the entities reachable from an entity.
-   *
-   * Follows edges from `start` and returns each entity reached once, nearest
-   * first, excluding the start. Missing entities are omitted, but the traversal
-   * continues through them.
-   *
-   * @param start The entity to begin at: its URN, or its collection and key as
-   * in `airports/JFK`.
-   * @param maxDepth The maximum depth in edges. Default: 3.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async graphTraverse(
-    start: string,
-    maxDepth?: number,
-    options: Omit<GraphTraverseOptions, "namespace"> = {},
-  ): Promise<string[]> {
-    return this.client.graphTraverse(start, maxDepth, this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Find paths between two entities.
-   *
-   * Returns the shortest path from `start` to `target`, or the `k` shortest,
-   * best first; no path visits an entity twice. With `weight`, paths are ranked
-   * by the sum of that edge attribute. Paths through missing entities are
-   * omitted.
-   *
-   * @param start Where the paths begin: a URN, or a collection and a key as in
-   * `airports/JFK`.
-   * @param target Where they end, likewise.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async graphPaths(
-    start: string,
-    target: string,
-    options: Omit<GraphPathsOptions, "namespace" | "edgeType"> = {},
-  ): Promise<GraphPath[]> {
-    return this.client.graphPaths(start, target, bindOptions(options, { namespace: this.namespace, edgeType: this.name }));
-  }
-
-  /**
-   * Find the nearest neighbors of a vector.
-   *
-   * Returns up to `k` documents that match `filter` and whose vectors are
-   * nearest to `embedding`. The search sees every earlier write, and skips
-   * entities without a vector of this dimension. In large collections it is
-   * approximate: see `recall`. If documents exist but none has a vector of this
-   * dimension in `attribute`, it fails with `invalid_body`.
-   *
-   * @param embedding The vector.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws QueryError: The query was cancelled.
-   */
-  async vectorSearch(
-    embedding: ArrayLike<number>,
-    options: Omit<VectorSearchOptions, "namespace" | "collection"> = {},
-  ): Promise<VectorMatch[]> {
-    return this.client.vectorSearch(embedding, bindOptions(options, { namespace: this.namespace, collection: this.name }));
-  }
-
-  /**
-   * Downsample points into another collection.
-   *
-   * Appends one point per series and window to `into`, which is created if
-   * automatic creation is enabled. Only whole windows are computed, so
-   * repeating the request changes only windows that have gained points. After a
-   * failure, some points may have been written. A window that starts before the
-   * retention of `collection` does not overwrite a value in `into`.
-   *
-   * @param into The target collection, a different one in the same namespace.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
-   */
-  async downsamplePoints(into: string, options: Omit<DownsamplePointsOptions, "namespace">): Promise<number> {
-    return this.client.downsamplePoints(this.name, into, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Keep a collection up to date with aggregates of another.
-   *
-   * A job downsamples the existing points at once. Every `intervalS` it then
-   * recomputes the windows that have gained points, however late. A window that
-   * starts before the retention of `collection` does not overwrite a value in
-   * `into`.
-   *
-   * `into` is created if it is missing, and can have one rule. Repeating the
-   * request changes only `intervalS`.
-   *
-   * @param into The target collection, a different one in the same namespace.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ConflictError: A different downsampling rule already writes to this
-   * collection. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   */
-  async createDownsamplingRule(
-    into: string,
-    options: Omit<CreateDownsamplingRuleOptions, "namespace">,
-  ): Promise<DownsamplingRule> {
-    return this.client.createDownsamplingRule(this.name, into, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Read raw or aggregated time-series points.
-   *
-   * Returns the points of all series that match `tags`, raw or with
-   * `aggregates` per window of `every`. The query sees every earlier write.
-   *
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws CollectionNotFoundError: There is no collection of this name in the
-   * namespace.
-   * @throws ModelMismatchError: The collection's model differs from the one in
-   * the URN or request; `expected` is its actual model.
-   */
-  async queryPoints(options: Omit<QueryPointsOptions, "namespace"> = {}): Promise<SeriesFound[]> {
-    return this.client.queryPoints(this.name, bindOptions(options, { namespace: this.namespace }));
-  }
-
-  /**
-   * Start loading the rows of an import.
-   *
-   * The import is `loading`, then `done`, `unclear` (nothing was written) or
-   * `failed`. It is not a transaction. Repeating the request has no effect
-   * while it is `loading` or `done`; after a failure it stores the missing
-   * rows.
-   *
-   * @param importId The id of the import, as received.
-   * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws NotFoundError: The import does not exist or has expired.
-   * @throws ConflictError: The import's state does not allow this operation.
-   */
-  async startImport(
-    importId: string,
-    options: Omit<StartImportOptions, "namespace" | "collection"> = {},
-  ): Promise<FileImport> {
-    return this.client.startImport(importId, bindOptions(options, { namespace: this.namespace, collection: this.name }));
   }
 }

@@ -39,21 +39,19 @@ export type Figures = Record<string, unknown>;
 /**
  * How a filter matches arrays. With `elements`, as in MongoDB, a comparison
  * also matches an element, and a path continues into arrays. `whole` compares
- * an array as one value. `checked` is a synonym of `elements`.
+ * an array as one value.
  */
 export const ArrayMatching = {
   /** `elements`. */
   ELEMENTS: "elements",
   /** `whole`. */
   WHOLE: "whole",
-  /** `checked`. */
-  CHECKED: "checked",
 } as const;
 
 /**
  * How a filter matches arrays. With `elements`, as in MongoDB, a comparison
  * also matches an element, and a path continues into arrays. `whole` compares
- * an array as one value. `checked` is a synonym of `elements`.
+ * an array as one value.
  */
 export type ArrayMatching = (typeof ArrayMatching)[keyof typeof ArrayMatching];
 

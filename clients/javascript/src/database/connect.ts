@@ -2,10 +2,8 @@
 
 import { createCore } from "../client.js";
 import { ConfigurationError } from "../errors.js";
-import { parseExactly } from "../exact_number.js";
-import { LOSSLESS } from "../formats.js";
 import { attachDirectory } from "../local_directory.js";
-import { checkOptions, type ClientOptions, defaultToken, defaultUrls } from "../options.js";
+import { type ClientOptions, defaultToken, defaultUrls } from "../options.js";
 import { checkOptionNames, typeTag } from "../validation.js";
 import { Database } from "./database.js";
 import { isPath, mergeOptions, parseUrls } from "./target.js";
@@ -96,13 +94,6 @@ function open(
   fallbackToken: typeof defaultToken,
   detach: () => Promise<void>,
 ): Database {
-  const resolved = {
-    ...checkOptions({ ...options, recommended: true, integers: "bigint" }),
-    formats: LOSSLESS,
-    parseDecimal: options.parseDecimal ?? parseExactly,
-    retriesWriteQueries: true,
-    rerunsReads: true,
-  };
-  const core = createCore(options, resolved, fallbackToken);
+  const core = createCore(options, fallbackToken);
   return new Database(core, () => core.close().finally(detach));
 }

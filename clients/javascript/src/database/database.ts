@@ -1,6 +1,6 @@
 /** What `connect` returns. */
 
-import { Admin } from "../_generated/admin.js";
+import { Admin } from "../_generated/methods.js";
 import type { QueryPlan } from "../_generated/models.js";
 import type { ChangeFeed, ChangeFeedOptions } from "../changes.js";
 import { ThemisClient } from "../client.js";
@@ -10,9 +10,9 @@ import type { ClientOptions, ResolvedOptions, WriteOptions } from "../options.js
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams, type ScriptOptions } from "../queries.js";
 import { RowIterator } from "../row_iterator.js";
 import type { TypeOption } from "../schema.js";
-import { runTransaction, type RunTransactionOptions } from "../transaction.js";
-import { bindOptions, checkName, checkOptionNames, checkTimeout, invalidArgument } from "../validation.js";
-import { DatabaseTransaction } from "./database_transaction.js";
+import type { RunTransactionOptions } from "../transaction.js";
+import { bindOptions, checkName, checkOptionNames, checkTimeout } from "../validation.js";
+import type { DatabaseTransaction } from "./database_transaction.js";
 import { DocumentCodec } from "./document_codec.js";
 import { DocumentCollection, openFeed } from "./document_collection.js";
 import { fetchRows } from "./rows.js";
@@ -29,7 +29,7 @@ export type DatabaseOptions = Pick<ClientOptions, "namespace" | "timeout" | "con
 export class Database {
   /** Administration: collections, schemas, users, jobs and the cluster. */
   readonly admin: Admin;
-  /** The client underneath, with the same connections and value encoding: for URNs, and batches with conditions. */
+  /** The client underneath, with the same connections: for URNs, and batches with conditions. */
   readonly client: ThemisClient;
   readonly #core: ClientCore;
   readonly #close: () => Promise<void>;
@@ -39,7 +39,7 @@ export class Database {
     this.#core = core;
     this.#close = close;
     this.client = new ThemisClient(core);
-    this.admin = new Admin(this.client);
+    this.admin = new Admin(core);
   }
 
   /** The namespace of all calls. */
@@ -63,7 +63,11 @@ export class Database {
     name: string,
     type?: DocumentSchema<T, Input>,
   ): DocumentCollection<T, WithDefaults<T, Input>> {
-    return new DocumentCollection(this.#core, this.client.collection(name), new DocumentCodec(type));
+    return new DocumentCollection(
+      this.#core,
+      { model: undefined, namespace: this.namespace, name },
+      new DocumentCodec(type),
+    );
   }
 
   /**
@@ -118,11 +122,7 @@ export class Database {
     run: (transaction: DatabaseTransaction) => R | Promise<R>,
     options: Omit<RunTransactionOptions, "cascades"> = {},
   ): Promise<R> {
-    if (typeof run !== "function") {
-      throw invalidArgument("a transaction", "a function such as async (tx) => { ... }", run);
-    }
-    const settings = bindOptions(options, { cascades: "immediate" } as const);
-    return runTransaction(this.#core, (attempt) => run(new DatabaseTransaction(attempt)), settings);
+    return this.client.runTransaction(run, bindOptions(options, { cascades: "immediate" } as const));
   }
 
   /** Take the next number of a sequence: 1, 2, 3 and so on. */
@@ -135,7 +135,12 @@ export class Database {
     collections: string | readonly string[],
     options: ChangeFeedOptions = {},
   ): ChangeFeed<StoredDocument<T>> {
-    return openFeed(this.#core, collections, options, new DocumentCodec(undefined));
+    return openFeed(
+      this.#core,
+      collections,
+      bindOptions(options, { namespace: this.namespace }),
+      new DocumentCodec(undefined),
+    );
   }
 
   /** Return a view with other defaults. It shares the connections and the session, and closing it does nothing. */

@@ -1,17 +1,26 @@
-/** The transactions of a `Database`. */
+/** The transaction type, and its collections. */
 
 import type { Document } from "../entities.js";
 import { ConfigurationError } from "../errors.js";
-import type { QueryParams } from "../queries.js";
+import { QUERY_OPTIONS, type QueryOptions, type QueryParams } from "../queries.js";
 import type { Schema, TypeOption } from "../schema.js";
-import { Transaction, type TransactionQueryOptions } from "../transaction.js";
 import type { TransactionAttempt } from "../transaction_attempt.js";
+import { checkName, checkOptionNames } from "../validation.js";
 import { DocumentCodec } from "./document_codec.js";
 import { DocumentCollection } from "./document_collection.js";
 import { DocumentOperations } from "./document_operations.js";
-import { transactionStore } from "./document_store.js";
 import { fetchRows } from "./rows.js";
+import { TransactionStore } from "./transaction_store.js";
 import type { DocumentSchema, DocumentWrite, Rows, WithDefaults } from "./types.js";
+
+const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "idempotencyKey", "maxLagMs", "signal"];
+const STATEMENT_OPTIONS = QUERY_OPTIONS.filter((name) => !PLAIN_QUERY_OPTIONS.includes(name));
+
+/** Options of `query` in a transaction. */
+export type TransactionQueryOptions = Omit<
+  QueryOptions,
+  "batchSize" | "consistency" | "idempotencyKey" | "maxLagMs" | "signal"
+>;
 
 /** The limits that a transaction sets for all its calls, which therefore do not take them. */
 export type NoCallOptions = Partial<Record<"signal" | "timeout", never>>;
@@ -43,12 +52,10 @@ class TransactionOperations<T extends object> extends DocumentOperations<
 /** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
 export class DatabaseTransaction {
   readonly #attempt: TransactionAttempt;
-  readonly #transaction: Transaction;
 
   /** @internal */
   constructor(attempt: TransactionAttempt) {
     this.#attempt = attempt;
-    this.#transaction = new Transaction(attempt);
   }
 
   /** Use a collection of the database within this transaction, with its type and namespace. */
@@ -60,24 +67,69 @@ export class DatabaseTransaction {
   ): TransactionDocuments<T, WithDefaults<T, Input>>;
   collection<T extends object>(source: string | DocumentCollection<T>, type?: Schema<T>): TransactionDocuments<T> {
     const { core } = this.#attempt;
-    const { name, namespace, codec } =
+    const { collection, codec } =
       typeof source === "string"
-        ? { name: source, namespace: core.options.namespace, codec: new DocumentCodec(type) }
-        : { ...DocumentCollection.bindingOf(source, core), name: source.name };
-    return new TransactionOperations(name, transactionStore(this.#attempt, namespace, name), codec);
+        ? {
+            collection: { model: undefined, namespace: core.options.namespace, name: source },
+            codec: new DocumentCodec(type),
+          }
+        : DocumentCollection.bindingOf(source, core);
+    return new TransactionOperations(collection.name, new TransactionStore(this.#attempt, collection), codec);
   }
 
-  /** Run an AQL statement in this transaction, and return all its rows. */
+  /**
+   * Run an AQL statement in this transaction, and return all its rows.
+   *
+   * It sees the transaction's writes, and adds its own. One that fails adds none, and fails the commit if nobody has
+   * awaited it. The commit validates all that it has read, phantoms included. Statements run in the order made.
+   */
   query<T = unknown>(
     text: string,
     params: QueryParams = {},
     options: TransactionQueryOptions & TypeOption<T> = {},
   ): Promise<Rows<T>> {
-    return this.#attempt.watch(() => fetchRows(options, (rest) => this.#transaction.query(text, params, rest)));
+    return this.#attempt.watch(() =>
+      fetchRows(options, (rest) => this.#attempt.query(text, params, checkOptionNames(rest, STATEMENT_OPTIONS))),
+    );
   }
 
   /** Take the next number of a sequence. A rollback or a rerun does not give it back. */
   nextValue(sequence: string): Promise<number> {
-    return this.#transaction.nextValue(sequence);
+    return this.#attempt.watch(() => this.#attempt.nextValue(checkName(sequence, "sequence")));
+  }
+
+  /**
+   * Apply the writes of a transaction from `client.transaction()`, and end it whether or not that succeeds.
+   *
+   * @throws TransactionConflictError if something that it read has changed. Nothing was written.
+   */
+  async commit(): Promise<void> {
+    this.#checkUnmanaged("commit");
+    try {
+      await this.#attempt.commit();
+    } finally {
+      await this.#attempt.release();
+    }
+  }
+
+  /** End a transaction from `client.transaction()` without writing. It does nothing after a commit. */
+  async rollback(): Promise<void> {
+    this.#checkUnmanaged("rollback");
+    this.#attempt.end();
+    await this.#attempt.release();
+  }
+
+  /** Calls `rollback` at the end of the `using` scope. */
+  [Symbol.dispose](): void {
+    this.#checkUnmanaged("using");
+    void this.rollback();
+  }
+
+  #checkUnmanaged(what: string): void {
+    if (this.#attempt.isManaged) {
+      throw new ConfigurationError(
+        `${what} does not apply to a transaction that runs a function: return from it to commit, or throw to roll back`,
+      );
+    }
   }
 }

@@ -4,8 +4,7 @@ import { type DocumentKey, isUrn } from "../addresses.js";
 import type { Document } from "../entities.js";
 import { ConfigurationError, EncodingError } from "../errors.js";
 import { sortPaths } from "../filters.js";
-import { LOSSLESS } from "../formats.js";
-import { encodeDocument, RawJson } from "../json.js";
+import { encodeDocument } from "../json.js";
 import { checkSchema, type Schema, schemaMismatch, type SchemaResult } from "../schema.js";
 import { isObject } from "../shapes.js";
 import { storedFields } from "../system_attributes.js";
@@ -23,7 +22,7 @@ const SYSTEM_ATTRIBUTES = ["_key", "_rev", "_id"];
 export interface EncodedDocument {
   /** Its own key, if it has one. */
   readonly key: DocumentKey | undefined;
-  readonly body: RawJson;
+  readonly json: string;
   readonly isEdge: boolean;
 }
 
@@ -84,18 +83,18 @@ export class DocumentCodec {
     const wasRead = typeof given["_rev"] === "string";
     const fields = (isConverted ? given : encodeField([this.#root], storedFields(given), "", wasRead)) as Document;
     const key = (document as Document)["_key"] ?? given["_key"] ?? given["_id"] ?? fields["_key"] ?? undefined;
-    const json = encodeDocument(this.#root === ANY ? fields : storedFields(fields), LOSSLESS);
+    const json = encodeDocument(this.#root === ANY ? fields : storedFields(fields));
     if (this.#schema !== undefined) {
       this.#checkReadable(parseStored(json), key, wasRead);
     }
-    return { key: key as DocumentKey | undefined, body: new RawJson(json), isEdge: isEdge(fields) };
+    return { key: key as DocumentKey | undefined, json, isEdge: isEdge(fields) };
   }
 
   /** Encodes a JSON Merge Patch. */
-  patch(changes: unknown): RawJson {
+  patch(changes: unknown): string {
     const fields = storedFields(fieldsOf(changes));
     refuseOperators(fields, /^\$/);
-    return new RawJson(encodeDocument(this.#root === ANY ? fields : encodePatch([this.#root], fields), LOSSLESS));
+    return encodeDocument(this.#root === ANY ? fields : encodePatch([this.#root], fields));
   }
 
   /** Encodes the operands of a filter. */
@@ -193,7 +192,7 @@ function identityOf({ _key, _rev }: Document): Document {
 
 /** The fields of a Map or an object with `toJSON` are known only after encoding it. */
 function fieldsOf(document: unknown): Document {
-  return isFields(document) ? document : parseStored(encodeDocument(document, LOSSLESS));
+  return isFields(document) ? document : parseStored(encodeDocument(document));
 }
 
 function refuseOperators(fields: object, pattern: RegExp): void {

@@ -1,25 +1,27 @@
-/** The collections of a `Database`. */
+/** The collection handle. */
 
-import type {
-  CreateIndexOptions,
-  GraphPathsOptions,
-  QueryPointsOptions,
-  VectorSearchOptions,
+import {
+  type CreateIndexOptions,
+  type GraphPathsOptions,
+  OperationMethods,
+  type QueryPointsOptions,
+  type VectorSearchOptions,
 } from "../_generated/methods.js";
 import type { Index, Model, SeriesFound } from "../_generated/models.js";
+import type { CollectionRef, DocumentKey } from "../addresses.js";
 import { hasDefaultTimeout, limitsOf, omitUndefined } from "../calls.js";
 import { ChangeFeed, type ChangeFeedOptions } from "../changes.js";
-import { type CollectionHandle, isMissingCollection } from "../collection.js";
 import type { ClientCore } from "../core.js";
-import type { Document } from "../entities.js";
+import { type Document, type Entity, type GetEntityOptions, NOT_MODIFIED, type NotModified } from "../entities.js";
+import { isMissingCollection } from "../entity_errors.js";
 import { AlreadyExistsError, ConfigurationError, NamespaceNotFoundError } from "../errors.js";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options.js";
-import type { AppendPointsOptions, PointColumns, SeriesPoint } from "../points.js";
+import { appendPoints, type AppendPointsOptions, type PointColumns, type SeriesPoint } from "../points.js";
 import { hasExpressions, untilReady } from "../provisioning.js";
 import { bindOptions, TIMEOUT_MS_MAX } from "../validation.js";
+import { DirectStore } from "./direct_store.js";
 import type { DocumentCodec } from "./document_codec.js";
 import { DocumentOperations } from "./document_operations.js";
-import { directStore } from "./document_store.js";
 import { search } from "./search.js";
 import type {
   DocumentMatch,
@@ -42,14 +44,19 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
   New
 > {
   readonly #core: ClientCore;
-  readonly #handle: CollectionHandle;
+  readonly #collection: CollectionRef;
+  readonly #store: DirectStore;
+  readonly #methods: OperationMethods;
   readonly #codec: DocumentCodec;
 
   /** @internal */
-  constructor(core: ClientCore, handle: CollectionHandle, codec: DocumentCodec) {
-    super(handle.name, directStore(core, handle), codec);
+  constructor(core: ClientCore, collection: CollectionRef, codec: DocumentCodec) {
+    const store = new DirectStore(core, collection);
+    super(collection.name, store, codec);
     this.#core = core;
-    this.#handle = handle;
+    this.#collection = collection;
+    this.#store = store;
+    this.#methods = new OperationMethods(core);
     this.#codec = codec;
   }
 
@@ -61,11 +68,25 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
   static bindingOf<D extends object>(
     collection: DocumentCollection<D>,
     core: ClientCore,
-  ): { namespace: string; codec: DocumentCodec } {
+  ): { collection: CollectionRef; codec: DocumentCodec } {
     if (!(#core in Object(collection)) || collection.#core.router !== core.router) {
-      throw new ConfigurationError("a transaction takes a name, or a collection from the same connect() call");
+      throw new ConfigurationError(
+        "a transaction takes a name, or a collection from the same connect() call or client",
+      );
     }
-    return { namespace: collection.#handle.namespace, codec: collection.#codec };
+    return { collection: collection.#collection, codec: collection.#codec };
+  }
+
+  /** Read a document with its URN and the replica that served it, or null if it does not exist. */
+  getEntity(
+    key: DocumentKey,
+    options?: ReadOptions & { readonly ifNoneMatch?: never },
+  ): Promise<Entity<StoredDocument<T>> | null>;
+  /** Read conditionally: returns NOT_MODIFIED if the `_rev` matches `ifNoneMatch`. */
+  getEntity(key: DocumentKey, options: GetEntityOptions): Promise<Entity<StoredDocument<T>> | NotModified | null>;
+  async getEntity(key: DocumentKey, options: GetEntityOptions = {}): Promise<Entity<unknown> | NotModified | null> {
+    const entity = await this.#store.getEntity(key, options);
+    return entity === null || entity === NOT_MODIFIED ? entity : { ...entity, doc: this.#codec.decode(entity.doc) };
   }
 
   /**
@@ -74,7 +95,7 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
    * @throws PositionExpiredError when the feed cannot continue without a gap; start over with `since: "start"`.
    */
   changes(options: Omit<ChangeFeedOptions, "filter"> & FilterOption<T> = {}): ChangeFeed<StoredDocument<T>> {
-    return openFeed(this.#core, this.name, options, this.#codec);
+    return openFeed(this.#core, this.name, this.#inNamespace(options), this.#codec);
   }
 
   /**
@@ -90,10 +111,18 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     const all = given.map((field) => (hasExpressions(undefined, [field]) === true ? field : field.replace(/^-/, "")));
     const paths = all.filter((field) => hasExpressions(undefined, [field]) !== true);
     this.#codec.checkPaths([...paths, ...(options.stored ?? [])].map((path) => path.replaceAll("[*]", "")));
-    await this.#createIfMissing(all.includes("_from") || all.includes("_to") ? "graph" : "document", options);
+    const bound = this.#inNamespace(options);
+    const create = (): Promise<Index> => this.#methods.createIndex(this.name, all, { ...bound, wait: false });
     const limit = hasDefaultTimeout(this.#core, options) && { timeout: TIMEOUT_MS_MAX };
-    return untilReady(this.#core, this.name, { ...options, ...limit, wait: options.wait ?? true }, () =>
-      this.#handle.createIndex(all, { ...options, wait: false }),
+    return untilReady(this.#core, this.name, { ...bound, ...limit, wait: options.wait ?? true }, () =>
+      create().catch(async (error: unknown) => {
+        await this.#createIfMissing(
+          error,
+          all.includes("_from") || all.includes("_to") ? "graph" : "document",
+          options,
+        );
+        return create();
+      }),
     );
   }
 
@@ -106,7 +135,9 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
    * ```
    */
   search(query: string, options: DocumentSearchOptions<T> = {}): Promise<SearchResult<T>> {
-    return search(this.#handle, this.#codec, query, options);
+    return search(this.#codec, options, (encoded) =>
+      this.#methods.search(this.name, query, this.#inNamespace(encoded)),
+    );
   }
 
   /** Find the `k` documents whose vectors are nearest to this one, nearest first. */
@@ -119,30 +150,32 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     const filter = codec.filter(options.filter);
     const { timeoutMs, signal } = limitsOf(this.#core, options);
     const deadline = this.#core.runtime.clock() + timeoutMs;
-    const matches = await orEmpty(this.#handle.vectorSearch(vector, { ...options, filter }));
+    const bound = bindOptions(this.#inNamespace(options), { collection: this.name });
+    const matches = await orEmpty(this.#methods.vectorSearch(vector, { ...bound, filter }));
     if (matches.length === 0) {
       return [];
     }
     // The search leaves the vectors out. A document may have changed since, so the filter is applied again.
     const byKey = { _key: { $in: matches.map(({ doc }) => doc["_key"]) } };
     const hasFilter = (filter instanceof Map ? filter.size : Object.keys({ ...filter }).length) > 0;
-    const found = await this.#handle.find(hasFilter ? { ...byKey, $and: [filter] } : byKey, {
+    const found = await this.#store.queries.find(hasFilter ? { ...byKey, $and: [filter] } : byKey, {
       ...(signal && { signal }),
       timeout: Math.max(deadline - this.#core.runtime.clock(), 1),
       consistency: "strong",
       arrayMatching: options.arrayMatching,
     });
-    const documents = new Map(found.map((stored) => [stored._key, stored]));
+    const documents = new Map(found.map((stored) => [stored["_key"], stored]));
     return matches.flatMap(({ score, doc }) => {
-      const stored = documents.get(doc["_key"] as string);
-      return stored === undefined ? [] : { key: stored._key, score, doc: codec.decode(stored) as StoredDocument<T> };
+      const key = doc["_key"] as string;
+      const stored = documents.get(key);
+      return stored === undefined ? [] : { key, score, doc: codec.decode(stored) as StoredDocument<T> };
     });
   }
 
   /** The ids of the documents that this collection's edges reach from `start`, an id such as `airports/JFK`. */
   async graphTraverse(start: string, options: TraversalOptions = {}): Promise<string[]> {
     const { maxDepth, ...rest } = bindOptions(options, { ids: true });
-    return orEmpty(this.#handle.graphTraverse(start, maxDepth, rest));
+    return orEmpty(this.#methods.graphTraverse(start, maxDepth, this.name, this.#inNamespace(rest)));
   }
 
   /** The `k` shortest paths between two documents along this collection's edges. */
@@ -151,7 +184,8 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     target: string,
     options: Omit<GraphPathsOptions, "namespace" | "edgeType"> = {},
   ): Promise<DocumentPath[]> {
-    const paths = await orEmpty(this.#handle.graphPaths(start, target, options));
+    const bound = bindOptions(this.#inNamespace(options), { edgeType: this.name });
+    const paths = await orEmpty(this.#methods.graphPaths(start, target, bound));
     return paths.map(({ nodes, edges, node_ids, edge_ids, weight }) => ({
       nodes: node_ids ?? nodes,
       edges: edge_ids ?? edges,
@@ -164,28 +198,29 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     points: Iterable<SeriesPoint> | PointColumns,
     options: Omit<AppendPointsOptions, "namespace"> = {},
   ): Promise<number> {
-    return this.#handle.appendPoints(points, options);
+    return appendPoints(this.#core, this.name, points, this.#inNamespace(options));
   }
 
   /** Read the points of all series that match `tags`. With `aggregates`, there is one for each window of `every`. */
   async queryPoints(options: Omit<QueryPointsOptions, "namespace"> = {}): Promise<SeriesFound[]> {
-    return orEmpty(this.#handle.queryPoints(options));
+    return orEmpty(this.#methods.queryPoints(this.name, this.#inNamespace(options)));
   }
 
-  async #createIfMissing(model: Model, { signal, timeout }: CallOptions): Promise<void> {
-    const limits = omitUndefined({ signal, timeout });
-    const handle = this.#handle;
-    try {
-      await handle.describe(limits);
-    } catch (error) {
-      if (!isMissingCollection(error)) {
-        throw error;
-      }
-      if (error instanceof NamespaceNotFoundError) {
-        await handle.client.createNamespace(handle.namespace, limits).catch(ignoreExisting);
-      }
-      await handle.create(model, limits).catch(ignoreExisting);
+  #inNamespace<O extends object>(options: O): O & { namespace: string } {
+    return bindOptions(options, { namespace: this.#collection.namespace });
+  }
+
+  /** Creates the collection if an error says that it is missing, and throws any other. */
+  async #createIfMissing(error: unknown, model: Model, { signal, timeout }: CallOptions): Promise<void> {
+    if (!isMissingCollection(error)) {
+      throw error;
     }
+    const limits = omitUndefined({ signal, timeout });
+    const { name, namespace, model: chosen = model } = this.#collection;
+    if (error instanceof NamespaceNotFoundError) {
+      await this.#methods.createNamespace(namespace, limits).catch(ignoreExisting);
+    }
+    await this.#methods.createCollection(name, chosen, { ...limits, namespace }).catch(ignoreExisting);
   }
 }
 
@@ -197,17 +232,11 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
 export function openFeed<D>(
   core: ClientCore,
   collections: string | readonly string[],
-  options: { readonly filter?: unknown },
+  options: { readonly filter?: unknown; readonly namespace: string },
   codec: DocumentCodec,
 ): ChangeFeed<D> {
-  const bound = bindOptions(options, { namespace: core.options.namespace });
-  const validate = (stored: unknown): { value: D } => ({ value: codec.decode(stored as Document) as D });
-  return new ChangeFeed(
-    core,
-    collections,
-    { ...bound, filter: codec.filter(options.filter) },
-    { "~standard": { validate } },
-  );
+  const encoded = { ...options, filter: codec.filter(options.filter) };
+  return new ChangeFeed(core, collections, encoded, (stored) => codec.decode(stored));
 }
 
 /** Another process may have been faster. */

@@ -12,6 +12,7 @@ import type {
 import type { FieldPath, MergePatch, Projection, UntypedInput, UpdateOperators } from "../document_types.js";
 import type { Document } from "../entities.js";
 import { ConfigurationError } from "../errors.js";
+import type { ArrayMatchingOption } from "../filters.js";
 import type { Documents } from "../put_many.js";
 import { isObject } from "../shapes.js";
 import { invalidArgument } from "../validation.js";
@@ -46,7 +47,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     if (isObject(options) && options["type"] !== undefined) {
       throw new ConfigurationError("unsupported option type: pass the schema to collection(name, schema)");
     }
-    const stored = await this.#store.handle.get(key, options);
+    const stored = await this.#store.get(key, options ?? {});
     return stored === null ? null : this.#decode(stored);
   }
 
@@ -67,7 +68,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
 
   /** Create or replace the document under `key`, whatever its `_key` says. */
   put(key: DocumentKey, document: NewDocument<New>, options?: Write & RevisionOption): Promise<Written> {
-    return this.#store.run(() => this.#store.put(key, this.#encode(document).body, checkRevision(options)));
+    return this.#store.run(() => this.#store.put(key, this.#encode(document).json, checkRevision(options)));
   }
 
   /**
@@ -106,13 +107,13 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   update(
     key: DocumentKey,
     changes: DocumentUpdate<WithPositions<T>>,
-    options?: Write & RevisionOption & Pick<DocumentUpdate<T>, "upsert">,
+    options?: Write & RevisionOption & Pick<DocumentUpdate<T>, "upsert"> & ArrayMatchingOption,
   ): Promise<StoredDocument<T>> {
     return this.#store.run(async () => {
       const encoded = checkRevision(this.#codec.update(changes));
       const { set, setOnInsert, upsert } = { ...options, ...encoded } as DocumentUpdate<Document>;
       this.#store.expectEdges(upsert === true && isEdge({ ...set, ...setOnInsert }));
-      return this.#decode(await this.#store.handle.update(key, encoded, checkRevision(options)));
+      return this.#decode(await this.#store.queries.update(key, encoded, checkRevision(options)));
     });
   }
 
@@ -156,7 +157,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   find(filter: unknown = {}, options: object = {}): Promise<unknown> {
     return this.#store.run(async () => {
       this.#codec.checkSelection(options);
-      const page: unknown[] = await this.#store.handle.find(this.#codec.filter(filter), options);
+      const page: unknown[] = await this.#store.queries.find(this.#codec.filter(filter), options);
       page.forEach((stored, at) => (page[at] = this.#decode(stored as Document, options)));
       return page;
     });
@@ -177,15 +178,15 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   findOne(filter: unknown = {}, options: object = {}): Promise<unknown> {
     return this.#store.run(async () => {
       this.#codec.checkSelection(options);
-      const stored = await this.#store.handle.findOne(this.#codec.filter(filter), options);
+      const stored = await this.#store.queries.findOne(this.#codec.filter(filter), options);
       return stored === null ? null : this.#decode(stored, options);
     });
   }
 
   /** Count the documents that match a filter, or all of them. */
-  count(filter?: DocumentFilter<T>, options?: Read): Promise<number>;
+  count(filter?: DocumentFilter<T>, options?: Read & ArrayMatchingOption): Promise<number>;
   count(filter: unknown = {}, options: object = {}): Promise<number> {
-    return this.#store.run(() => this.#store.handle.count(this.#codec.filter(filter), options));
+    return this.#store.run(() => this.#store.count(this.#codec.filter(filter), options));
   }
 
   /**
@@ -200,15 +201,19 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   }
 
   /** Update all documents that match a non-empty filter, and return their number. */
-  updateWhere(filter: DocumentFilter<T>, changes: UpdateOperators<WithPositions<T>>, options?: Write): Promise<number> {
+  updateWhere(
+    filter: DocumentFilter<T>,
+    changes: UpdateOperators<WithPositions<T>>,
+    options?: Write & ArrayMatchingOption,
+  ): Promise<number> {
     return this.#store.run(() =>
-      this.#store.handle.updateWhere(this.#codec.filter(filter), this.#codec.update(changes), options),
+      this.#store.queries.updateWhere(this.#codec.filter(filter), this.#codec.update(changes), options ?? {}),
     );
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
-  deleteWhere(filter: DocumentFilter<T>, options?: Write): Promise<number> {
-    return this.#store.run(() => this.#store.handle.deleteWhere(this.#codec.filter(filter), options));
+  deleteWhere(filter: DocumentFilter<T>, options?: Write & ArrayMatchingOption): Promise<number> {
+    return this.#store.run(() => this.#store.queries.deleteWhere(this.#codec.filter(filter), options ?? {}));
   }
 
   #decode(stored: Document, { fields = null }: { readonly fields?: unknown } = {}): StoredDocument<T> {

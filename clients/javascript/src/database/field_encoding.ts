@@ -6,7 +6,6 @@
 
 import { EncodingError, ThemisError } from "../errors.js";
 import { isDecimal, parseExactly } from "../exact_number.js";
-import { LOSSLESS } from "../formats.js";
 import { decodeJson, encodeDocument } from "../json.js";
 import { schemaMismatch } from "../schema.js";
 import { finerInstant } from "../time_values.js";
@@ -34,7 +33,7 @@ export function childPath(path: string, name: string): string {
 
 /** Parses JSON as a read does. */
 export function parseStored(json: string): Record<string, unknown> {
-  return decodeJson(json, "bigint", { parse: parseExactly, within: null }) as Record<string, unknown>;
+  return decodeJson(json, { parse: parseExactly, within: null }) as Record<string, unknown>;
 }
 
 /** What a schema makes of an encoded value once that has been stored. */
@@ -50,7 +49,7 @@ export function isNumeric(value: unknown): boolean {
 }
 
 function jsonOf(value: unknown): string {
-  return encodeDocument({ value }, LOSSLESS);
+  return encodeDocument({ value });
 }
 
 /** The results of the schemas that take the value. Throws if none does. */

@@ -1,8 +1,9 @@
-/** The search of a `Database`'s collection: encodes its options, and decodes its result, as `find` does. */
+/** The search of a collection: encodes its options, and decodes its result, as `find` does. */
 
 import type { SearchOptions } from "../_generated/methods.js";
-import { type CollectionHandle, isMissingCollection } from "../collection.js";
+import type { SearchResponse } from "../_generated/models.js";
 import { logWarnings } from "../document_queries.js";
+import { isMissingCollection } from "../entity_errors.js";
 import { isObject } from "../shapes.js";
 import { bindOptions, invalidArgument, typeTag } from "../validation.js";
 import type { DocumentCodec } from "./document_codec.js";
@@ -12,10 +13,9 @@ const NO_MATCHES = { hits: [], total: 0, facets: {}, aql: "", bind_vars: {}, war
 
 /** Runs a search. A collection that does not exist has no matches. */
 export async function search<T>(
-  handle: CollectionHandle,
   codec: DocumentCodec,
-  query: string,
   options: DocumentSearchOptions<T>,
+  send: (options: SearchOptions) => Promise<SearchResponse>,
 ): Promise<SearchResult<T>> {
   const { fields, filter, facets = [], vectorField } = bindOptions(options, {});
   const weights = weightsOf(fields);
@@ -30,7 +30,7 @@ export async function search<T>(
     [...Object.keys(weights ?? {}), ...paths, vectorField].map((path) => path && withoutPositions(path)),
   );
   const encoded = { ...options, fields: weights, filter: codec.filter(filter) } as SearchOptions;
-  const found = await handle.search(query, encoded).catch((error: unknown) => {
+  const found = await send(encoded).catch((error: unknown) => {
     if (!isMissingCollection(error)) {
       throw error;
     }

@@ -17,7 +17,7 @@ import { Batch, PART_BYTES_MAX, Part, timedOut } from "./multiplex.js";
 import type { NodeTransport } from "./node.js";
 
 const PARTS_MAX = 64;
-// How long calls go alone after a proxy or an older node has refused a batch.
+// How long calls go alone after a proxy has refused a batch.
 const PAUSE_MS = 60_000;
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([401, 429, 502, 503, 504]);
 // Captured on import, because an application's tests may install fake timers.
@@ -85,7 +85,7 @@ class NodeQueue {
 
   async sendAlone(request: TransportRequest, options: SendOptions): Promise<TransportResponse> {
     const response = await this.#transport.send(request, options);
-    // A node before release 0.6 announces no limit.
+    // Without the header, which a proxy may drop, calls go alone.
     this.#partsMax = Math.min(Number(response.headers["themis-multiplex"] ?? 0), PARTS_MAX);
     return response;
   }
