@@ -138,7 +138,6 @@ nav:
       - operate/install.md
       - operate/configure.md
       - operate/cluster.md
-      - operate/seeds.md
       - operate/kubernetes.md
       - operate/processes.md
       - operate/sizing.md

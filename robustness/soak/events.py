@@ -97,7 +97,7 @@ async def _restart_in_turn(context: FaultContext) -> float:
 
 
 def _adopt_seeds(context: FaultContext) -> None:
-    """Replace the join tokens, which the previous release needs, so that a node can come back under its name."""
+    """Replace the join tokens of a local cluster, so that a node can come back under its name."""
     cluster = context.cluster
     secret = cluster.directory / "cluster-secret"
     create_key_file(secret)

@@ -1,6 +1,4 @@
 {{- $service := printf "%s.%s.svc" .Release.Name .Release.Namespace }}
-{{- /* Releases before 0.7 refuse the check that a node has caught up. */}}
-{{- $isOld := regexMatch "^v?0\\.[0-6]([^0-9]|$)" (toString .Values.image.tag) }}
 {{- $secrets := pick .Values.secrets "cluster" "encryption" "backup" }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -134,9 +132,9 @@ spec:
           # A rolling update goes on once this passes.
           readinessProbe:
             {{- if gt (int .Values.processes) 1 }}
-            exec: {command: [themis-server, health, {{ ternary "--ready" "--caught-up" $isOld }}]}
+            exec: {command: [themis-server, health, --caught-up]}
             {{- else }}
-            httpGet: {scheme: HTTPS, port: 8080, path: "/health/ready{{ if not $isOld }}?caught_up=true{{ end }}"}
+            httpGet: {scheme: HTTPS, port: 8080, path: "/health/ready?caught_up=true"}
             {{- end }}
             periodSeconds: 10
             timeoutSeconds: 10

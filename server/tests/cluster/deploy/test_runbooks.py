@@ -289,7 +289,7 @@ def replace_disk(cluster: Deployment, node: str) -> None:
     restart_empty(cluster, node)
     assert "exists already" in cluster.init()
     assert not cluster.ask("/health/ready", node).is_success
-    cluster.follow("seeds.md", "themis-admin replace-node", node="db-2", replace={"db-1": node})
+    cluster.follow("cluster.md", "themis-admin replace-node", node="db-2", replace={"db-1": node})
 
 
 @pytest.mark.full

@@ -123,8 +123,7 @@ class Unit(Deployment):
         self._as_root("kill -KILL $(systemctl show --value --property=MainPID themis-server)", node)
 
     def init(self) -> str:
-        examples = {"cluster-secret": f"{_ETC}/cluster-secret", "db1": "db-0", "ca.pem": f"{_ETC}/ca.pem"}
-        return self.follow("seeds.md", "themis-admin init", replace=examples)
+        return self.follow("cluster.md", "themis-admin init", replace={"cluster-secret": f"{_ETC}/cluster-secret"})
 
     def lets_rollout_continue(self, node: str, timeout_s: int) -> bool:
         script = commands("upgrade.md", "systemctl start", "themis-admin status --wait") + f" --timeout {timeout_s}"
