@@ -26,9 +26,11 @@ import pytest
 from robustness.checkers import replicas
 from robustness.survey import when_quiet
 from robustness.workloads.callers import NAMESPACE
+from server.tests import schema_changes
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, join_token, keyed, newcomer, until, urn
 from server.tests.encryption import contents, need_extension
+from server.tests.schema_changes import rows_of, table
 from themis import ThemisClient
 from themis.errors import ThemisError
 from themis_server import __version__
@@ -311,6 +313,11 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
             assert cluster.put(node, urn(9, "few"), {"thing": "none"}).json()["code"] == "foreign_key_violation"
         _queries_write_beside_the_release_before(cluster)
+        for number, node in enumerate(cluster.nodes[:2]):  # either release begins a schema change
+            with ThemisClient([node.endpoint], namespace="app", timeout=60, discover=False) as db:
+                name = f"table{number}"
+                assert schema_changes.load(db, {name: rows_of(30)}, table(name)).state == "done"
+                assert db.verify_index(name, "_primary_key").sound
 
 
 def _queries_write_beside_the_release_before(cluster: Cluster) -> None:

@@ -184,7 +184,7 @@ def test_no_write_changes_a_document_that_only_whole_arrays_select(items):
 
 def test_matching_by_elements_looks_up_a_primary_key(items):
     items.db.create_collection("items", "relational")
-    items.db.set_schema("items", {}, primary_key=["year", "n"])
+    items.db.set_schema("items", {}, primary_key=["year", "n"], primary_key_index=False)
     items.db.query("FOR n IN 1..50 INSERT {year: 2026, n} INTO items")
     asked = {"filter": {"year": 2026, "n": 7}, "array_matching": "elements"}
     wait_for(lambda: documents_read(items.read(**asked)) == 1, "a key lookup")

@@ -160,7 +160,8 @@ def test_generated_keys_are_those_of_their_rows(shop: Asking) -> None:
 def test_rows_are_looked_up_by_their_primary_key_once_all_have_it(shop: Asking) -> None:
     shop.ask("FOR n IN 1..3000 INSERT {_key: n == 7 ? 'old' : CONCAT(n), number: n} INTO rows")
     at = {"namespace": NAMESPACE, "collection": "rows"}
-    shop.client.call("setSchema", {"schema": {}, "primary_key": ["number"]}, at=at, expect=200)
+    body = {"schema": {}, "primary_key": ["number"], "primary_key_index": False}  # it would serve these too
+    shop.client.call("setSchema", body, at=at, expect=200)
     question = "FOR r IN rows FILTER r.number == @number RETURN r._key"
 
     def asked(number: Any) -> tuple[list[Any], int]:

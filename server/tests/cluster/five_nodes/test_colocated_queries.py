@@ -40,7 +40,8 @@ def _fill(cluster: Cluster, namespace: str, placement: str) -> None:
         db.put("graph", "roads", "loop", {"_from": "places/p0", "_to": "places/p0"})
         db.query(_ROADS)
         db.put("relational", "rows", "0", {"id": 0})
-        db.set_schema("rows", {"properties": {"id": {"type": "integer"}}, "required": ["id"]}, primary_key=["id"])
+        schema = {"properties": {"id": {"type": "integer"}}, "required": ["id"]}
+        db.set_schema("rows", schema, primary_key=["id"], primary_key_index=False)  # it would hide a missed key lookup
         db.query("FOR id IN 1..200 INSERT {id} INTO rows")
         db.append_points(
             "cpu", {"time": ["2026-01-01T00:00:00Z"] * 3, "host": list("abc"), "usage": [1, 2, 3]}, tags=["host"]

@@ -90,7 +90,7 @@ def test_queries_scripts_and_transactions_insert_once_without_a_scan(cluster, ke
     with ThemisClient([cluster.nodes[0].endpoint], timeout=120) as db, ThreadPoolExecutor(5) as pool:
         db.create_collection(name, "relational")
         if key:
-            db.set_schema(name, {}, primary_key=key)
+            db.set_schema(name, {}, primary_key=key, primary_key_index=False)  # it would hide a missed key lookup
         else:
             db.create_index(name, ["a", "b", "c"], sparse=True, wait=True)
             db.create_index(name, ["a"], wait=True)
