@@ -75,7 +75,8 @@ testing: |
 
   For other runners, `themis-js/testing` has `LocalNode`, and a `FakeTransport` for the option `transport`.
 built: |
-  Routing and retry decisions are in modules without I/O: `router`, `endpoint_verification`, `leaders`, `locality`, `session`, `retry`,
-  `topology` and `placement`. `core` runs the retry loop of a call over a transport: `node:http` with keep-alive in Node, `fetch` in
-  browsers. Models, error codes and single-operation methods are generated from the API specification into `src/_generated`.
+  Each folder of `src` imports only those before it: `base` (errors, validation), `transport` (`node:http` with keep-alive, or `fetch`),
+  `platform`, `values`, `keys`, `routing` (decisions without I/O), `core` (the retry loop of a call), `operations`, `transactions`,
+  `codec` (zod schemas) and `api`. Models, error codes and single-operation methods are generated from the API specification into
+  `src/_generated`.
 samples: "[samples/](samples)"

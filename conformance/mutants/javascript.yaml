@@ -1,6 +1,6 @@
 - name: one-retry-too-many
   about: The retry limit is exceeded by one.
-  file: retry_limiter.ts
+  file: core/retry_limiter.ts
   find: "if (this.retries >= retriesMax) {"
   replace: "if (this.retries > retriesMax) {"
   cases:
@@ -9,7 +9,7 @@
 
 - name: deadline-restarted-per-attempt
   about: The deadline restarts with each attempt.
-  file: core.ts
+  file: core/core.ts
   find: "Math.min(remaining, core.options.retry.attemptTimeoutMs)"
   replace: "Math.min(call.timeoutMs, core.options.retry.attemptTimeoutMs)"
   cases:
@@ -17,7 +17,7 @@
 
 - name: key-lost
   about: "Writes are sent without their idempotency key."
-  file: entities.ts
+  file: operations/entities.ts
   find: "    headers: { ...headers, ...key },\n"
   replace: "    headers,\n"
   cases:
@@ -27,7 +27,7 @@
 
 - name: another-request-id-for-the-error
   about: The error has a different request id from the one sent.
-  file: core.ts
+  file: core/core.ts
   find: "\"X-Request-Id\": state.requestId,"
   replace: "\"X-Request-Id\": newId(),"
   cases:
@@ -36,7 +36,7 @@
 
 - name: tokens-compared-as-signed
   about: "The upper half of a token is kept as a signed number."
-  file: placement.ts
+  file: keys/placement.ts
   find: "this.#highs = Uint32Array.from("
   replace: "this.#highs = Int32Array.from("
   cases:
@@ -45,7 +45,7 @@
 
 - name: hash-of-another-case
   about: The key hash is computed from the upper-case UUID.
-  file: placement.ts
+  file: keys/placement.ts
   find: "const text = uuid.toLowerCase();"
   replace: "const text = uuid.toUpperCase();"
   cases:
@@ -55,7 +55,7 @@
 
 - name: stale-epoch-accepted
   about: "An older topology replaces a newer one."
-  file: router.ts
+  file: routing/router.ts
   find: "view.epoch < this.#table.view.epoch"
   replace: "view.epoch < 0"
   cases:
@@ -63,7 +63,7 @@
 
 - name: unsafe-write-repeated
   about: A write without a key is retried although it may have been applied.
-  file: core.ts
+  file: core/core.ts
   find: "repeatable: (call.repeatable ?? true) || !failure.sent,"
   replace: "repeatable: true,"
   cases:
@@ -72,7 +72,7 @@
 
 - name: retry-after-ignored
   about: Retry-After is ignored.
-  file: retry.ts
+  file: core/retry.ts
   find: "return retryAfterMs === null ? jittered : Math.max(jittered, retryAfterMs);"
   replace: "return jittered;"
   cases:
@@ -81,7 +81,7 @@
 
 - name: budget-never-spent
   about: Retries are not charged to the budget.
-  file: retry.ts
+  file: core/retry.ts
   find: "    this.#tokens -= 1;\n"
   replace: ""
   cases:
@@ -89,7 +89,7 @@
 
 - name: owner-not-followed
   about: A 421 causes a back-off instead of a redirect to the owner.
-  file: core.ts
+  file: core/core.ts
   find: "response.status === 421"
   replace: "response.status === 499"
   cases:
@@ -98,7 +98,7 @@
 
 - name: dead-endpoint-stays-in
   about: An unreachable node is not avoided.
-  file: router.ts
+  file: routing/router.ts
   find: "    this.#outages.set(endpoint.url, {"
   replace: "    this.#outages.has(endpoint.url) && this.#outages.set(endpoint.url, {"
   cases:
@@ -106,7 +106,7 @@
 
 - name: refresh-storm
   about: Concurrent calls each load the topology.
-  file: topology_loader.ts
+  file: core/topology_loader.ts
   find: "this.#loading ??= this.#load(timeoutMs)"
   replace: "this.#loading = this.#load(timeoutMs)"
   cases:
@@ -114,7 +114,7 @@
 
 - name: unknown-outcome-not-told
   about: A write whose connection is lost does not report an unknown outcome.
-  file: core.ts
+  file: core/core.ts
   find: "if (failure.sent && !call.operation.idempotent) {"
   replace: "if (failure.kind === \"timeout\" && !call.operation.idempotent) {"
   cases:
@@ -123,7 +123,7 @@
 
 - name: token-fetched-for-ever
   about: "Each 401 fetches another token."
-  file: core.ts
+  file: core/core.ts
   find: "response.status === 401 && tokens.isRefreshable && !tokenRenewed"
   replace: "response.status === 401 && tokens.isRefreshable"
   cases:
@@ -131,7 +131,7 @@
 
 - name: etag-without-quotes
   about: A version is sent as a bare number instead of an ETag.
-  file: entities.ts
+  file: operations/entities.ts
   find: "versions.map((version) => `\"${String(version)}\"`)"
   replace: "versions.map((version) => `${String(version)}`)"
   cases:
@@ -140,7 +140,7 @@
 
 - name: urn-unquoted
   about: The colons of a URN are not percent-encoded in the path.
-  file: urn.ts
+  file: keys/urn.ts
   find: "return `urn%3Athemis%3A${this.model}%3A${this.namespace}%3A${this.collection}%3A${this.uuid}`;"
   replace: "return this.toString();"
   cases:
@@ -149,7 +149,7 @@
 
 - name: failing-hook-fails-the-call
   about: An error in a hook propagates to the caller.
-  file: hooks.ts
+  file: base/hooks.ts
   find: "  } catch (error) {\n    report(error);\n"
   replace: "  } catch (error) {\n    throw error;\n"
   cases:
@@ -157,7 +157,7 @@
 
 - name: batch-reordered
   about: Batch results are assigned to their items in reverse order.
-  file: batch.ts
+  file: operations/batch.ts
   find: "const outcome = outcomes[index] as ItemOutcome;"
   replace: "const outcome = outcomes[outcomes.length - 1 - index] as ItemOutcome;"
   cases:
@@ -196,7 +196,7 @@
 
 - name: abort-ignored-while-waiting
   about: "A call that waits for its next attempt cannot be aborted."
-  file: core.ts
+  file: core/core.ts
   find: "await core.runtime.sleep(waitMs, call.signal);"
   replace: "await core.runtime.sleep(waitMs, undefined);"
   cases:
@@ -204,7 +204,7 @@
 
 - name: token-in-the-message
   about: "The error of a lost connection shows the token."
-  file: core.ts
+  file: core/core.ts
   find: "const summary = `${endpoint.url}: ${failure.message}`;"
   replace: "const summary = `${endpoint.url}: ${failure.message} ${String(core.tokens.current)}`;"
   cases:
@@ -212,7 +212,7 @@
 
 - name: integers-rounded
   about: Integers beyond 2^53-1 are rounded.
-  file: exact_json_reader.ts
+  file: values/exact_json_reader.ts
   find: "return Number.isSafeInteger(value) ? value : BigInt(token);"
   replace: "return value;"
   cases:
@@ -221,7 +221,7 @@
 
 - name: proto-lost
   about: "A member named __proto__ becomes the prototype of the document."
-  file: exact_json_reader.ts
+  file: values/exact_json_reader.ts
   find: "if (key === \"__proto__\") {"
   replace: "if (key === \"\") {"
   cases:
@@ -229,7 +229,7 @@
 
 - name: empty-page-is-the-end
   about: "An iteration ends at a page without items although the server has more."
-  file: listing.ts
+  file: operations/listing.ts
   find: "isLast: next === null"
   replace: "isLast: next === null || items.length === 0"
   cases:
@@ -237,7 +237,7 @@
 
 - name: replicas-asked-again
   about: A read that was escalated to the leader returns to a replica when the leader rejects it.
-  file: core.ts
+  file: core/core.ts
   find: "call.read?.anyReplica === true && call.toLeader !== true)"
   replace: "call.read?.anyReplica === true)"
   cases:
@@ -245,7 +245,7 @@
 
 - name: writing-query-repeated
   about: A write query is retried like a read query.
-  file: queries.ts
+  file: operations/queries.ts
   find: "const mayWrite = WRITE_KEYWORD.test(this.#text);"
   replace: "const mayWrite = false;"
   cases:
@@ -254,7 +254,7 @@
 
 - name: rows-not-counted
   about: A cursor request omits the number of rows already received.
-  file: queries.ts
+  file: operations/queries.ts
   find: "{ after: this.#received, batch_size: size }"
   replace: "{ batch_size: size }"
   cases:
@@ -262,7 +262,7 @@
 
 - name: name-kept-back
   about: "The name of an entity is not sent with it."
-  file: entities.ts
+  file: operations/entities.ts
   find: "const query = name === null ? [] : "
   replace: "const query = name !== undefined ? [] : "
   cases:
@@ -270,7 +270,7 @@
 
 - name: query-without-its-session
   about: A query that a replica may serve omits the session token.
-  file: calls.ts
+  file: core/calls.ts
   find: "headers[SESSION_HEADER] = seen;"
   replace: "void seen;"
   cases:
@@ -278,7 +278,7 @@
 
 - name: patience-of-items-ignored
   about: The retry delay of a batch item is ignored.
-  file: batch.ts
+  file: operations/batch.ts
   find: "return requested.length === 0 ? null : Math.max(...requested) * 1000;"
   replace: "return requested.length === 0 ? null : Math.max(...requested);"
   cases:
@@ -286,7 +286,7 @@
 
 - name: waits-without-chance
   about: The back-off has no jitter.
-  file: retry.ts
+  file: core/retry.ts
   find: "const jittered = uniform() * cap;"
   replace: "const jittered = cap;"
   cases:
@@ -318,7 +318,7 @@
 
 - name: placement-only-echoed
   about: "A colocated namespace is routed by UUID, although its key is echoed."
-  file: attempt.ts
+  file: core/attempt.ts
   find: "return placement.hash;"
   replace: "return call.hash;"
   cases:
@@ -327,7 +327,7 @@
 
 - name: placement-never-forgotten
   about: "A namespace keeps its placement key after it has become hashed."
-  file: colocation.ts
+  file: routing/colocation.ts
   find: "this.#keys.delete(namespace);"
   replace: "continue;"
   cases:
@@ -335,7 +335,7 @@
 
 - name: floor-not-sent
   about: "A read of one entity omits the floor of the session."
-  file: session.ts
+  file: routing/session.ts
   find: "[EPOCH, FLOOR, shardId]"
   replace: "[EPOCH, shardId]"
   cases:

@@ -86,7 +86,6 @@ def emit_typescript_methods(api: Api) -> str:
     options = [method.options() for method in methods if method.members]
     text = "\n\n".join([*options, *(request.text() for request in requests), *_classes(methods)])
     wrappers = [camel(method.method.wrapper) for method in methods if method.method.wrapper is not None]
-    wrappers += [camel(one.derived[0]) for method in methods for one in method.method.arguments if one.derived]
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     # Enumerations are values, too.
     models = [alias.name if isinstance(alias.type, Scalar) else f"type {alias.name}" for alias in api.aliases]
@@ -96,12 +95,12 @@ def emit_typescript_methods(api: Api) -> str:
         header("The methods that map to a single API operation."),
         "\n".join(
             [
-                imports("../calls.js", _CALLS, used_in=code),
-                imports("../core.js", ["type ClientCore"]),
-                imports("../option_names.js", _OPTION_NAMES.values(), used_in=code),
-                imports("../options.js", _OPTIONS, used_in=code),
-                *([imports("../provisioning.js", wrappers)] if wrappers else []),
-                imports("../validation.js", _VALIDATORS, used_in=code),
+                imports("../core/calls.js", _CALLS, used_in=code),
+                imports("../core/core.js", ["type ClientCore"]),
+                imports("../base/option_names.js", _OPTION_NAMES.values(), used_in=code),
+                imports("../core/options.js", _OPTIONS, used_in=code),
+                *([imports("../operations/provisioning.js", wrappers)] if wrappers else []),
+                imports("../base/validation.js", _VALIDATORS, used_in=code),
                 imports("./models.js", models, used_in=code),
                 imports("./shapes.js", [f"is{struct.name}" for struct in api.structs], used_in=code),
             ]
@@ -275,8 +274,6 @@ class _Method:
     def _value(self, argument: Argument) -> str:
         """The expression that validates and passes an argument."""
         name = camel(argument.name) if self._is_argument(argument) else f"options.{camel(argument.name)}"
-        if argument.derived:
-            return f"{camel(argument.derived[0])}({name}, {argument.derived[1]})"
         if argument.default is False:
             return f"{name} || undefined"
         check = self._check(argument)

@@ -29,7 +29,7 @@ def emit_typescript_shapes(api: Api) -> str:
     shapes = "\n\n".join(emitter.shape(struct) for struct in structs)
     parts = [
         header("Run-time validators of responses."),
-        f"{imports('../shapes.js', _TESTS, used_in=shapes)}\n"
+        f"{imports('../base/shapes.js', _TESTS, used_in=shapes)}\n"
         f"{imports('./models.js', [f'type {name}' for name in emitter.order])}",
         shapes,
     ]

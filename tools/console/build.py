@@ -15,7 +15,13 @@ from tools.steps import BootstrapError, Task
 COMMITTED = tree.SERVER / "src" / "themis_server" / "console"
 SCRATCH = tree.CACHE / "console"
 _DIGEST = "sources.sha256"
-_SDK_MODULES = ("exact_json_reader.ts", "exact_number.ts", "formats.ts", "json.ts", "time_values.ts", "validation.ts")
+_SDK_MODULES = (
+    "base/validation.ts",
+    "values/exact_json_reader.ts",
+    "values/exact_number.ts",
+    "values/json.ts",
+    "values/time_values.ts",
+)
 _SETTINGS = ("index.html", "package-lock.json", "tsconfig.json", "vite.config.ts")
 _SUFFIXES = (".ts", ".tsx", ".svg", ".css")
 

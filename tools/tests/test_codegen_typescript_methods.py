@@ -79,7 +79,7 @@ def test_a_method_takes_the_path_by_position_and_everything_else_as_options() ->
 
 def test_what_a_method_uses_is_imported_and_what_it_answers_is_passed_on() -> None:
     text = emit_typescript_methods(walls())
-    assert 'import { invoke } from "../calls.js";\n' in text
+    assert 'import { invoke } from "../core/calls.js";\n' in text
     assert "import type { CallOptions, WriteOptions } from" in text
     assert "import { checkChoice, checkName, checkOptionNames } from" in text
     assert 'import { type Painted, Shade } from "./models.js";\n' in text

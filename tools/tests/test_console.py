@@ -44,7 +44,7 @@ def sources(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ("src/main.tsx", 1),
         ("src/new.ts", 1),
         ("package-lock.json", 1),
-        ("../clients/javascript/src/json.ts", 1),
+        ("../clients/javascript/src/values/json.ts", 1),
         ("src/new.test.ts", 0),
         ("src/api/spec.d.ts", 0),
     ],

@@ -3,7 +3,7 @@
 //   node bench/hash.mjs
 
 import { randomBytes } from "node:crypto";
-import { xxh64Halves, hashNumber } from "../dist/esm/xxh64.js";
+import { xxh64Halves, hashNumber } from "../dist/esm/keys/xxh64.js";
 
 const MASK = (1n << 64n) - 1n;
 const [P1, P2, P3, P4, P5] = [

@@ -37,8 +37,8 @@ mkdirSync(join(dist, "browser"));
 const platform = {
   name: "platform",
   setup({ onResolve }) {
-    onResolve({ filter: /^\.\.?\/(platform|local_node|local_directory)\.js$/ }, ({ path }) => ({
-      path: inSource(basename(path).replace(".js", ".browser.ts")),
+    onResolve({ filter: /\/(platform|local_node|local_directory)\.js$/ }, ({ path }) => ({
+      path: inSource(join("platform", basename(path).replace(".js", ".browser.ts"))),
     }));
   },
 };

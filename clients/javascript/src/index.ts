@@ -13,18 +13,18 @@
  * @module
  */
 
-export { connect, type ConnectOptions } from "./database/connect.js";
-export { Database, type DatabaseOptions } from "./database/database.js";
+export { connect, type ConnectOptions } from "./api/connect.js";
+export { Database, type DatabaseOptions } from "./api/database.js";
 export {
   DatabaseTransaction,
   type NoCallOptions,
   type TransactionDocuments,
   type TransactionQueryOptions,
-} from "./database/database_transaction.js";
-export { DocumentCollection } from "./database/document_collection.js";
-export type { DocumentOperations } from "./database/document_operations.js";
-export type * from "./database/types.js";
-export { ExactNumber } from "./exact_number.js";
+} from "./api/database_transaction.js";
+export { DocumentCollection } from "./api/document_collection.js";
+export type { DocumentOperations } from "./api/document_operations.js";
+export type * from "./api/types.js";
+export { ExactNumber } from "./values/exact_number.js";
 export { ERRORS, ErrorCode, type ErrorInfo } from "./_generated/errors.js";
 export { Admin, AdministrativeMethods, OperationMethods } from "./_generated/methods.js";
 export type * from "./_generated/methods.js";
@@ -57,7 +57,7 @@ export {
   type Violation,
 } from "./_generated/models.js";
 export { API_VERSION } from "./_generated/operations.js";
-export type { DeleteItem, PutItem, PutItems } from "./batch.js";
+export type { DeleteItem, PutItem, PutItems } from "./operations/batch.js";
 export {
   BatchError,
   BatchFailure,
@@ -66,8 +66,8 @@ export {
   BatchResult,
   PutManyError,
   PutManyResult,
-} from "./batch_result.js";
-export { type CollectionHandleOptions, ThemisClient } from "./client.js";
+} from "./operations/batch_result.js";
+export { type CollectionHandleOptions, ThemisClient } from "./api/client.js";
 export {
   readAs,
   type Schema,
@@ -75,9 +75,9 @@ export {
   type SchemaPathPart,
   type SchemaResult,
   type TypeOption,
-} from "./schema.js";
-export { ignoreOptions } from "./option_names.js";
-export type { DocumentKey } from "./addresses.js";
+} from "./values/schema.js";
+export { ignoreOptions } from "./base/option_names.js";
+export type { DocumentKey } from "./operations/addresses.js";
 export type {
   DocumentPage,
   DocumentUpdate,
@@ -86,10 +86,10 @@ export type {
   FindOneOptions,
   FindOptions,
   PageInfo,
-} from "./document_queries.js";
-export type * from "./document_types.js";
-export type { DecimalParser } from "./exact_json_reader.js";
-export type { HealthOptions, NodeHealth } from "./cluster.js";
+} from "./operations/document_queries.js";
+export type * from "./values/document_types.js";
+export type { DecimalParser } from "./values/exact_json_reader.js";
+export type { HealthOptions, NodeHealth } from "./operations/cluster.js";
 export {
   type ChangeOptions,
   type Document,
@@ -104,7 +104,7 @@ export {
   type Version,
   type VersionMatch,
   type WriteResult,
-} from "./entities.js";
+} from "./operations/entities.js";
 export {
   AlreadyExistsError,
   ApiError,
@@ -118,6 +118,7 @@ export {
   DiskFullError,
   EncodingError,
   EntityNotFoundError,
+  type FailureKind,
   ForbiddenError,
   ForeignKeyViolationError,
   IdempotencyKeyReusedError,
@@ -150,13 +151,13 @@ export {
   UnavailableError,
   UniqueViolationError,
   WrongShardError,
-} from "./errors.js";
-export type { Consistency } from "./consistency.js";
-export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./hooks.js";
-export type { ArrayMatchingOption } from "./filters.js";
-export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./points.js";
-export { type Change, ChangeFeed, type ChangeFeedOptions } from "./changes.js";
-export { EntityIterator, type ListedEntity, type ListOptions } from "./listing.js";
+} from "./base/errors.js";
+export type { Consistency } from "./routing/consistency.js";
+export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./base/hooks.js";
+export type { ArrayMatchingOption } from "./values/filters.js";
+export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./operations/points.js";
+export { type Change, ChangeFeed, type ChangeFeedOptions } from "./operations/changes.js";
+export { EntityIterator, type ListedEntity, type ListOptions } from "./operations/listing.js";
 export type {
   BatchPutOptions,
   CallOptions,
@@ -165,16 +166,14 @@ export type {
   NamespaceOption,
   ReadOptions,
   ThemisConfig,
-  TlsOptions,
   Token,
   WriteOptions,
-} from "./options.js";
-export { HASH_MAX, keyHash, ringTokens, type TokenEntry, TokenTable, VIRTUAL_NODES } from "./placement.js";
-export { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./retry.js";
+} from "./core/options.js";
+export { HASH_MAX, keyHash, ringTokens, type TokenEntry, TokenTable, VIRTUAL_NODES } from "./keys/placement.js";
+export { RetryBudget, type RetryBudgetOptions, type RetryOptions, RetryPolicy } from "./core/retry.js";
 export { FetchTransport, type FetchTransportOptions } from "./transport/fetch.js";
 export {
   Endpoint,
-  type FailureKind,
   type SendOptions,
   type Transport,
   TransportFailure,
@@ -182,11 +181,12 @@ export {
   TransportRequest,
   type TransportResponse,
 } from "./transport/message.js";
-export { type Key, keyOf, NAME_BYTES_MAX } from "./names.js";
-export type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./queries.js";
-export type { Documents, GivenDocument } from "./put_many.js";
-export { RowIterator } from "./row_iterator.js";
-export type { RunTransactionOptions, TransactionOptions } from "./transaction.js";
-export { MODELS, NIL_UUID, Urn } from "./urn.js";
-export { VERSION } from "./version.js";
-export { xxh64 } from "./xxh64.js";
+export type { TlsOptions } from "./transport/options.js";
+export { type Key, keyOf, NAME_BYTES_MAX } from "./keys/names.js";
+export type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./operations/queries.js";
+export type { Documents, GivenDocument } from "./operations/put_many.js";
+export { RowIterator } from "./operations/row_iterator.js";
+export type { RunTransactionOptions, TransactionOptions } from "./transactions/transaction.js";
+export { MODELS, NIL_UUID, Urn } from "./keys/urn.js";
+export { VERSION } from "./base/version.js";
+export { xxh64 } from "./keys/xxh64.js";

@@ -13,8 +13,8 @@
  */
 
 import { context, propagation, type Span, SpanKind, SpanStatusCode, trace, type Tracer } from "@opentelemetry/api";
-import type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./hooks.js";
-import { VERSION } from "./version.js";
+import type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./base/hooks.js";
+import { VERSION } from "./base/version.js";
 
 /** Records a client span for each call, with an event for each retry. */
 export class OpenTelemetryHooks implements Hooks {

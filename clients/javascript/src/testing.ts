@@ -28,9 +28,10 @@
  * @module
  */
 
+import type { FailureKind } from "./base/errors.js";
+import { TIMED_OUT, withTimeout } from "./base/wait.js";
 import {
   type Endpoint,
-  type FailureKind,
   type SendOptions,
   type Transport,
   TransportFailure,
@@ -38,9 +39,8 @@ import {
   TransportRequest,
   type TransportResponse,
 } from "./transport/message.js";
-import { TIMED_OUT, withTimeout } from "./wait.js";
 
-export { LocalNode } from "./local_node.js";
+export { LocalNode } from "./platform/local_node.js";
 export { TransportFailure, TransportRequest };
 export type { Endpoint, FailureKind, SendOptions, Transport, TransportFailureOptions, TransportResponse };
 

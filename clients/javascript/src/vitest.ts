@@ -18,11 +18,11 @@
  * @module
  */
 
-import { connect } from "./database/connect.js";
-import type { Database } from "./database/database.js";
-import { ConfigurationError, NamespaceNotFoundError } from "./errors.js";
-import { newId } from "./ids.js";
-import { LocalNode } from "./local_node.js";
+import { connect } from "./api/connect.js";
+import type { Database } from "./api/database.js";
+import { ConfigurationError, NamespaceNotFoundError } from "./base/errors.js";
+import { newId } from "./base/ids.js";
+import { LocalNode } from "./platform/local_node.js";
 
 const VARIABLE = "THEMIS_TEST_ENDPOINT";
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
-import { LONG_POLLS_MAX } from "../dist/esm/platform.js";
+import { LONG_POLLS_MAX } from "../dist/esm/platform/platform.js";
 import { FEED_POOL_SIZE } from "../dist/esm/transport/node.js";
 import { connect } from "./connect.mjs";
 import { until } from "./scripted_server.mjs";

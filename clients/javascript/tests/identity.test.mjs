@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Endpoint } from "../dist/esm/index.js";
-import { Router } from "../dist/esm/router.js";
-import { TopologyView } from "../dist/esm/topology.js";
+import { Router } from "../dist/esm/routing/router.js";
+import { TopologyView } from "../dist/esm/routing/topology.js";
 import { connect, newUuid, FAST_RETRY, serve } from "./connect.mjs";
 import { until } from "./scripted_server.mjs";
 

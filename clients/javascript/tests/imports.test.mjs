@@ -1,4 +1,4 @@
-// The module graph has no cycles at run time, and none through `errors` even for types.
+// The module graph has no cycles at run time, and the folders have none even for types.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -28,7 +28,7 @@ function dependenciesOf(graph, module) {
 
 test("no module imports itself at run time", () => {
   const graph = importGraph("../dist/esm", ".js");
-  assert.ok(dependenciesOf(graph, "index.js").has("sha1.js"));
+  assert.ok(dependenciesOf(graph, "index.js").has("keys/sha1.js"));
   assert.deepEqual(
     [...graph.keys()].filter((module) => dependenciesOf(graph, module).has(module)),
     [],
@@ -36,6 +36,19 @@ test("no module imports itself at run time", () => {
 });
 
 test("errors depends only on leaf modules, including for types", () => {
-  const dependencies = dependenciesOf(importGraph("../src", ".ts"), "errors.ts");
-  assert.deepEqual([...dependencies].sort(), ["_generated/models.ts", "query_position.ts", "transport/message.ts"]);
+  const dependencies = dependenciesOf(importGraph("../src", ".ts"), "base/errors.ts");
+  assert.deepEqual([...dependencies].sort(), ["_generated/models.ts", "base/query_position.ts"]);
+});
+
+// From the bottom up; "." holds the entry points. Each generated module stands above what it imports.
+const LAYERS = ["base", "transport", "platform", "values", "keys", "routing", "core", "operations", "transactions", "codec", "api", "."]; // prettier-ignore
+const GENERATED = { "_generated/methods.ts": "operations" };
+
+test("imports only go down the folders, including for types", () => {
+  const rank = (module) =>
+    LAYERS.indexOf(module.startsWith("_generated") ? (GENERATED[module] ?? "base") : dirname(module));
+  const upward = [...importGraph("../src", ".ts")].flatMap(([module, imports]) =>
+    imports.filter((other) => rank(other) < 0 || rank(other) > rank(module)).map((other) => `${module} -> ${other}`),
+  );
+  assert.deepEqual(upward, []);
 });

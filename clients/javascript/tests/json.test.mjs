@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EncodingError, ThemisClient, TransportError, Urn } from "../dist/esm/index.js";
-import { decodeJson, encodeDocument, utf8Length } from "../dist/esm/json.js";
+import { decodeJson, encodeDocument } from "../dist/esm/values/json.js";
+import { utf8Length } from "../dist/esm/platform/platform.js";
 import { FakeTransport, jsonResponse } from "../dist/esm/testing.js";
 
 const SECRET = "hunter2";

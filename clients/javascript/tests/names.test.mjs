@@ -12,7 +12,7 @@ import {
   ThemisClient,
   Urn,
 } from "../dist/esm/index.js";
-import { sha1 } from "../dist/esm/sha1.js";
+import { sha1 } from "../dist/esm/keys/sha1.js";
 import { FakeTransport, jsonResponse, problemResponse, TransportFailure } from "../dist/esm/testing.js";
 import { connect, newUuid, FAST_RETRY, serve } from "./connect.mjs";
 

@@ -12,14 +12,14 @@ import {
   TransportFailure,
   UnavailableError,
 } from "../dist/esm/index.js";
-import { ReadConsistency, STRONG } from "../dist/esm/consistency.js";
-import { LeaderCache } from "../dist/esm/leaders.js";
-import { Locality } from "../dist/esm/locality.js";
-import { Router } from "../dist/esm/router.js";
-import { NAMESPACES_MAX, PlacementCache } from "../dist/esm/colocation.js";
-import { Session } from "../dist/esm/session.js";
+import { ReadConsistency, STRONG } from "../dist/esm/routing/consistency.js";
+import { LeaderCache } from "../dist/esm/routing/leaders.js";
+import { Locality } from "../dist/esm/routing/locality.js";
+import { Router } from "../dist/esm/routing/router.js";
+import { NAMESPACES_MAX, PlacementCache } from "../dist/esm/routing/colocation.js";
+import { Session } from "../dist/esm/routing/session.js";
 import { FakeTransport, jsonResponse, problemResponse } from "../dist/esm/testing.js";
-import { TopologyView } from "../dist/esm/topology.js";
+import { TopologyView } from "../dist/esm/routing/topology.js";
 import { newUuid, newUuids, FAST_RETRY } from "./connect.mjs";
 
 const [A, B, C, D] = ["a", "b", "c", "d"].map((name) => Endpoint.parse(`http://${name}:8080`));

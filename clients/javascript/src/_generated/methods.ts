@@ -1,20 +1,28 @@
 // The methods that map to a single API operation. Generated from spec/ by `python -m tools.codegen`: do not edit.
 
-import { invoke, invokePaged, namespaceOf, withoutSecrets } from "../calls.js";
-import type { ClientCore } from "../core.js";
-import { CALL_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from "../option_names.js";
+import {
+  invoke,
+  invokePaged,
+  namespaceOf,
+  withoutSecrets,
+} from "../core/calls.js";
+import type { ClientCore } from "../core/core.js";
+import {
+  CALL_OPTIONS,
+  READ_OPTIONS,
+  WRITE_OPTIONS,
+} from "../base/option_names.js";
 import type {
   CallOptions,
   NamespaceOption,
   ReadOptions,
   WriteOptions,
-} from "../options.js";
+} from "../core/options.js";
 import {
-  hasExpressions,
   orExisting,
   untilConverted,
   untilReady,
-} from "../provisioning.js";
+} from "../operations/provisioning.js";
 import {
   checkChoice,
   checkJsonSchema,
@@ -22,7 +30,7 @@ import {
   checkOptionNames,
   checkText,
   ifDefined,
-} from "../validation.js";
+} from "../base/validation.js";
 import {
   AccessMode,
   type AccessRefusalList,
@@ -1897,7 +1905,7 @@ export abstract class AdministrativeMethods {
         analyzer: options.analyzer,
         scope: ifDefined(checkChoice, options.scope, "scope", Object.values(IndexScope)),
         where: options.where,
-        expressions: hasExpressions(options.expressions, fields),
+        expressions: options.expressions,
       },
     }));
   }

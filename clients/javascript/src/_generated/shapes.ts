@@ -13,7 +13,7 @@ import {
   record,
   type Shape,
   text,
-} from "../shapes.js";
+} from "../base/shapes.js";
 import type {
   AccessRefusal,
   AccessRefusalList,

@@ -5,7 +5,7 @@
  * the event loop. At most `poolSize` calls are in flight, so a node gets no more work at once than without sharing.
  */
 
-import { onAbort, reasonOf } from "../wait.js";
+import { onAbort, reasonOf } from "../base/wait.js";
 import {
   type SendOptions,
   type Transport,

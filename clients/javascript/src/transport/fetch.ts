@@ -9,8 +9,8 @@
  * default they are sent only to the page's own origin.
  */
 
-import { checkChoice, checkCount, checkOptionNames } from "../validation.js";
-import { onAbort, reasonOf, TIMED_OUT } from "../wait.js";
+import { checkChoice, checkCount, checkOptionNames } from "../base/validation.js";
+import { onAbort, reasonOf, TIMED_OUT } from "../base/wait.js";
 import {
   type SendOptions,
   type Transport,

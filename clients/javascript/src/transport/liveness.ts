@@ -1,7 +1,7 @@
 /** Tells a long statement from a node that hangs, by probing the node while the response is awaited. */
 
-import { TIMEOUT_MS_MAX } from "../validation.js";
-import { onAbort, TIMED_OUT, withTimeout } from "../wait.js";
+import { TIMEOUT_MS_MAX } from "../base/validation.js";
+import { onAbort, TIMED_OUT, withTimeout } from "../base/wait.js";
 import {
   type Endpoint,
   type Transport,

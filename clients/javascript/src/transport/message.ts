@@ -1,5 +1,7 @@
 /** The interface between the core and a transport: requests, responses, failures. */
 
+import type { FailureKind } from "../base/errors.js";
+
 /** Customizes the output of Node's `util.inspect` and `console.log`. */
 const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 const FAILURE = Symbol.for("themis-js.TransportFailure");
@@ -136,16 +138,6 @@ export interface TransportResponse {
   /** The decompressed body. */
   readonly body: Uint8Array;
 }
-
-/**
- * The kind of a transport failure.
- *
- * - `connect`: connection refused, host unreachable, DNS or TLS failure
- * - `lost`: the connection closed before the response was complete
- * - `protocol`: the response is not HTTP, or exceeds a size limit
- * - `timeout`: the request timed out
- */
-export type FailureKind = "connect" | "lost" | "protocol" | "timeout";
 
 /** Options of `TransportFailure`. */
 export interface TransportFailureOptions {

@@ -8,13 +8,11 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import type { Duplex } from "node:stream";
-import { ConfigurationError } from "../errors.js";
-import type { TlsOptions } from "../options.js";
-import { checkCount, checkTimeout } from "../validation.js";
-import { onAbort, reasonOf } from "../wait.js";
+import { ConfigurationError, type FailureKind } from "../base/errors.js";
+import { checkCount, checkTimeout } from "../base/validation.js";
+import { onAbort, reasonOf } from "../base/wait.js";
 import {
   type Endpoint,
-  type FailureKind,
   type SendOptions,
   type Transport,
   TransportFailure,
@@ -22,6 +20,7 @@ import {
   type TransportResponse,
 } from "./message.js";
 import type { Batch } from "./multiplex.js";
+import type { NodeTransportOptions } from "./options.js";
 import { defaultCaFile, tlsContext } from "./tls.js";
 
 /** Connections per endpoint for change feeds. By default a node accepts 200 from one address. */
@@ -34,16 +33,6 @@ const IDLE_MS_MAX = 30_000;
 const LARGE_BODY_CHARS = 64 * 1024;
 const UTF8_BYTES_PER_UNIT_MAX = 3;
 const METHODS_WITH_BODY: ReadonlySet<string> = new Set(["PUT", "POST", "PATCH"]);
-
-/** Options of `NodeTransport`. */
-export interface NodeTransportOptions {
-  /** Server verification and client certificates. */
-  readonly tls?: TlsOptions | undefined;
-  /** Maximum number of connections per endpoint. Further requests wait, within their timeout. */
-  readonly poolSize?: number | undefined;
-  /** Timeout of one connection attempt, in milliseconds. */
-  readonly connectTimeout?: number | undefined;
-}
 
 /** The connections of one endpoint. */
 interface Pool {

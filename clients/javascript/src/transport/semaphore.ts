@@ -1,6 +1,6 @@
 /** Limits concurrent requests. Those beyond the limit wait in the order of their arrival. */
 
-import { reasonOf } from "../wait.js";
+import { reasonOf } from "../base/wait.js";
 
 /** A counting semaphore whose waits can be aborted. */
 export class Semaphore {

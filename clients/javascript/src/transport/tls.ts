@@ -4,9 +4,9 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { AgentOptions } from "node:https";
 import { createSecureContext } from "node:tls";
-import { ConfigurationError } from "../errors.js";
-import type { TlsOptions } from "../options.js";
-import { checkObject, checkOptionNames } from "../validation.js";
+import { ConfigurationError } from "../base/errors.js";
+import { checkObject, checkOptionNames } from "../base/validation.js";
+import type { TlsOptions } from "./options.js";
 
 /** Reads and validates certificates and keys. Throws ConfigurationError, which never includes a key. */
 export function tlsContext(tls: TlsOptions = {}): AgentOptions {

@@ -1,0 +1,135 @@
+/** The transaction type, and its collections. */
+
+import { ConfigurationError } from "../base/errors.js";
+import { checkName, checkOptionNames } from "../base/validation.js";
+import { DocumentCodec } from "../codec/document_codec.js";
+import type { Document } from "../operations/entities.js";
+import { QUERY_OPTIONS, type QueryOptions, type QueryParams } from "../operations/queries.js";
+import type { TransactionAttempt } from "../transactions/transaction_attempt.js";
+import type { Schema, TypeOption } from "../values/schema.js";
+import { DocumentCollection } from "./document_collection.js";
+import { DocumentOperations } from "./document_operations.js";
+import { fetchRows } from "./rows.js";
+import { TransactionStore } from "./transaction_store.js";
+import type { DocumentSchema, DocumentWrite, Rows, WithDefaults } from "./types.js";
+
+const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "idempotencyKey", "maxLagMs", "signal"];
+const STATEMENT_OPTIONS = QUERY_OPTIONS.filter((name) => !PLAIN_QUERY_OPTIONS.includes(name));
+
+/** Options of `query` in a transaction. */
+export type TransactionQueryOptions = Omit<
+  QueryOptions,
+  "batchSize" | "consistency" | "idempotencyKey" | "maxLagMs" | "signal"
+>;
+
+/** The limits that a transaction sets for all its calls, which therefore do not take them. */
+export type NoCallOptions = Partial<Record<"signal" | "timeout", never>>;
+
+/** A collection within a transaction. Revisions are assigned at the commit, so a write returns only its key. */
+export type TransactionDocuments<T extends object = Document, New = T> = DocumentOperations<
+  T,
+  NoCallOptions,
+  NoCallOptions,
+  Pick<DocumentWrite, "key">,
+  New
+>;
+
+/** Tells a program without types why a transaction's collection has no `search`. */
+class TransactionOperations<T extends object> extends DocumentOperations<
+  T,
+  NoCallOptions,
+  NoCallOptions,
+  Pick<DocumentWrite, "key">
+> {
+  search(): never {
+    throw new ConfigurationError(
+      "search does not run in a transaction: call it on the database's collection, " +
+        "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query",
+    );
+  }
+}
+
+/** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
+export class DatabaseTransaction {
+  readonly #attempt: TransactionAttempt;
+
+  /** @internal */
+  constructor(attempt: TransactionAttempt) {
+    this.#attempt = attempt;
+  }
+
+  /** Use a collection of the database within this transaction, with its type and namespace. */
+  collection<T extends object, New = T>(collection: DocumentCollection<T, New>): TransactionDocuments<T, New>;
+  /** Use a collection within this transaction, like `Database.collection`. */
+  collection<T extends object = Document, Input = unknown>(
+    name: string,
+    type?: DocumentSchema<T, Input>,
+  ): TransactionDocuments<T, WithDefaults<T, Input>>;
+  collection<T extends object>(source: string | DocumentCollection<T>, type?: Schema<T>): TransactionDocuments<T> {
+    const { core } = this.#attempt;
+    const { collection, codec } =
+      typeof source === "string"
+        ? {
+            collection: { model: undefined, namespace: core.options.namespace, name: source },
+            codec: new DocumentCodec(type),
+          }
+        : DocumentCollection.bindingOf(source, core);
+    return new TransactionOperations(collection.name, new TransactionStore(this.#attempt, collection), codec);
+  }
+
+  /**
+   * Run an AQL statement in this transaction, and return all its rows.
+   *
+   * It sees the transaction's writes, and adds its own. One that fails adds none, and fails the commit if nobody has
+   * awaited it. The commit validates all that it has read, phantoms included. Statements run in the order made.
+   */
+  query<T = unknown>(
+    text: string,
+    params: QueryParams = {},
+    options: TransactionQueryOptions & TypeOption<T> = {},
+  ): Promise<Rows<T>> {
+    return this.#attempt.watch(() =>
+      fetchRows(options, (rest) => this.#attempt.query(text, params, checkOptionNames(rest, STATEMENT_OPTIONS))),
+    );
+  }
+
+  /** Take the next number of a sequence. A rollback or a rerun does not give it back. */
+  nextValue(sequence: string): Promise<number> {
+    return this.#attempt.watch(() => this.#attempt.nextValue(checkName(sequence, "sequence")));
+  }
+
+  /**
+   * Apply the writes of a transaction from `client.transaction()`, and end it whether or not that succeeds.
+   *
+   * @throws TransactionConflictError if something that it read has changed. Nothing was written.
+   */
+  async commit(): Promise<void> {
+    this.#checkUnmanaged("commit");
+    try {
+      await this.#attempt.commit();
+    } finally {
+      await this.#attempt.release();
+    }
+  }
+
+  /** End a transaction from `client.transaction()` without writing. It does nothing after a commit. */
+  async rollback(): Promise<void> {
+    this.#checkUnmanaged("rollback");
+    this.#attempt.end();
+    await this.#attempt.release();
+  }
+
+  /** Calls `rollback` at the end of the `using` scope. */
+  [Symbol.dispose](): void {
+    this.#checkUnmanaged("using");
+    void this.rollback();
+  }
+
+  #checkUnmanaged(what: string): void {
+    if (this.#attempt.isManaged) {
+      throw new ConfigurationError(
+        `${what} does not apply to a transaction that runs a function: return from it to commit, or throw to roll back`,
+      );
+    }
+  }
+}

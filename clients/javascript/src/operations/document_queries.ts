@@ -1,0 +1,287 @@
+/** Reads and writes by filter, inside and outside transactions. The server translates them to AQL. */
+
+import type { QueryWarning } from "../_generated/models.js";
+import { warn } from "../base/hooks.js";
+import { isObject } from "../base/shapes.js";
+import { bindOptions, checkOptionNames, invalidArgument } from "../base/validation.js";
+import { hasDefaultTimeout, type InvokeOptions, invokeRaw, omitUndefined, sessionRead } from "../core/calls.js";
+import type { CallReply, ClientCore } from "../core/core.js";
+import type { ReadOptions } from "../core/options.js";
+import type { FieldValues, ProjectionMapping, SortOrder, UpdateOperators } from "../values/document_types.js";
+import { type ArrayMatchingOption, arrayMatchingOf, checkBound, encodeFilter, sortPaths } from "../values/filters.js";
+import { encodeStrict, RawJson } from "../values/json.js";
+import type { CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
+import { checkVersion, type Document, type Version } from "./entities.js";
+import { isLostCursor, query, type QueryResult, RERUNS_MAX } from "./queries.js";
+import { RowIterator } from "./row_iterator.js";
+
+/** Options of `findOne`. */
+export interface FindOneOptions<T> extends ArrayMatchingOption {
+  /** The fields to sort by, such as `"-created"`, `["city", "-age"]` or `{ age: -1 }`. `_key` breaks ties. */
+  readonly sort?: SortOrder<T> | undefined;
+  /** The number of matches to leave out first. Unlike `after`, it takes time for each. */
+  readonly skip?: number | undefined;
+}
+
+/** Option of `find` and `findOne` that includes, excludes or slices fields. */
+export interface ProjectionOption<T> {
+  /** Such as `{ password: 0, log: { $slice: -5 } }`. */
+  readonly fields: ProjectionMapping<T>;
+}
+
+/** Options of `find`. */
+export interface FindOptions<T> extends FindOneOptions<T> {
+  /** The page size, up to 10,000. Default: all matches. */
+  readonly limit?: number | undefined;
+  /** The `nextCursor` of the previous page, which had the same filter and sort. */
+  readonly after?: string | null | undefined;
+}
+
+/** Option of `find` and `findOne` that selects fields. */
+export interface FieldsOption<P> {
+  /** The paths to return besides `_key`. */
+  readonly fields: readonly P[];
+}
+
+/** The changes of `update`, and its conditions. */
+export interface DocumentUpdate<T> extends UpdateOperators<T> {
+  /** Throw PreconditionFailedError unless the document has this version. */
+  readonly ifMatch?: Version;
+  /** Create the document if it does not exist. */
+  readonly upsert?: boolean;
+  /** Values to store only if `upsert` creates the document. */
+  readonly setOnInsert?: FieldValues<T>;
+}
+
+/** The pagination state of a `find`. */
+export interface PageInfo {
+  /** Pass it as `after` to get the next page. Null on the last page. */
+  readonly nextCursor: string | null;
+  /** The query's warnings. */
+  readonly warnings: readonly QueryWarning[];
+}
+
+/** The result of `find`: an array of documents with a cursor to the next page. */
+export type DocumentPage<T> = T[] & PageInfo;
+
+/** A read or a write. Its user data is already encoded, because the caller may change that while it is queued. */
+export interface DocumentRequest {
+  readonly kind: "read" | "write";
+  readonly body: Readonly<Record<string, unknown>>;
+  /** The unresolved key of an update. */
+  readonly keys: readonly DocumentKey[];
+}
+
+/** Sends the requests of one collection. */
+export interface DocumentExecutor {
+  /** The call options that it supports for each kind of request. */
+  readonly optionNames: Readonly<Record<DocumentRequest["kind"], readonly string[]>>;
+  execute(request: DocumentRequest, options: InvokeOptions): Promise<QueryResult>;
+}
+
+const SEEN_KEYS_MAX = 1_000_000;
+const OPERATORS = ["set", "unset", "inc", "min", "max", "push", "addToSet", "pull"];
+
+/** Builds the requests of one collection, and unpacks their results. */
+export class DocumentQueries {
+  readonly #collection: CollectionRef;
+  readonly #executor: DocumentExecutor;
+
+  constructor(collection: CollectionRef, executor: DocumentExecutor) {
+    this.#collection = collection;
+    this.#executor = executor;
+  }
+
+  async find(filter: unknown, options: object): Promise<DocumentPage<Document>> {
+    const { sort, fields, skip, limit, after } = this.#check("read", options, [
+      "sort",
+      "fields",
+      "skip",
+      "limit",
+      "after",
+    ]);
+    const body = { op: "find", filter: this.#filter(filter), ...shapeOf(sort, fields, skip), limit, after };
+    const { results, next = null, warnings } = await this.#execute("read", body, options);
+    logWarnings(warnings);
+    // Non-enumerable, so that a page compares equal to a plain array.
+    return Object.defineProperties(results, {
+      nextCursor: { value: next },
+      warnings: { value: warnings },
+    }) as DocumentPage<Document>;
+  }
+
+  async findOne(filter: unknown, options: object): Promise<Document | null> {
+    const { sort, fields, skip } = this.#check("read", options, ["sort", "fields", "skip"]);
+    const body = { op: "find_one", filter: this.#filter(filter), ...shapeOf(sort, fields, skip) };
+    return firstRow(await this.#execute("read", body, options)) as Document | null;
+  }
+
+  async count(filter: unknown, options: object): Promise<number> {
+    this.#check("read", options, []);
+    return firstRow(await this.#execute("read", { op: "count", filter: this.#filter(filter) }, options)) as number;
+  }
+
+  /** `ifMatch` and `upsert` are accepted beside the operators, as in the Python SDK, or among the options. */
+  async update(key: DocumentKey, changes: object, options: object): Promise<Document> {
+    checkOptionNames(changes, [...OPERATORS, "setOnInsert", "ifMatch", "upsert"]);
+    const { ifMatch, upsert } = bindOptions(
+      changes as Document,
+      omitUndefined(this.#check("write", options, ["ifMatch", "upsert"])),
+    );
+    const body = {
+      op: "update",
+      ...this.#changes(changes),
+      if_match: ifMatch === undefined ? undefined : checkVersion(ifMatch, "ifMatch", 0),
+      upsert,
+    };
+    return firstRow(await this.#execute("write", body, options, [key])) as Document;
+  }
+
+  async updateWhere(filter: unknown, changes: object, options: object): Promise<number> {
+    this.#check("write", options, []);
+    const body = {
+      op: "update_where",
+      filter: this.#filter(filter),
+      ...this.#changes(checkOptionNames(changes, OPERATORS)),
+    };
+    return firstRow(await this.#execute("write", body, options)) as number;
+  }
+
+  async deleteWhere(filter: unknown, options: object): Promise<number> {
+    this.#check("write", options, []);
+    const body = { op: "delete_where", filter: this.#filter(filter) };
+    return firstRow(await this.#execute("write", body, options)) as number;
+  }
+
+  #check(kind: DocumentRequest["kind"], options: object, names: readonly string[]): Document {
+    return checkOptionNames(options as Document, [...names, "arrayMatching", ...this.#executor.optionNames[kind]]);
+  }
+
+  #filter(filter: unknown): RawJson {
+    if (!isObject(filter)) {
+      throw invalidArgument("filter", "an object", filter);
+    }
+    return encodeFilter(filter);
+  }
+
+  #changes(changes: object): { changes: RawJson; pull: RawJson | undefined } {
+    const { set, unset, inc, min, max, push, pull: pulled, addToSet, setOnInsert } = changes as Document;
+    const pull = pulled === undefined || pulled === null ? undefined : encodeFilter(pulled);
+    Object.values({ ...(min as Document), ...(max as Document) }).forEach(checkBound);
+    const operators = { set, unset, inc, min, max, push, pull, add_to_set: addToSet, set_on_insert: setOnInsert };
+    return { changes: new RawJson(encodeStrict(omitUndefined(operators))), pull };
+  }
+
+  #execute(
+    kind: DocumentRequest["kind"],
+    { pull, ...fields }: Document & { filter?: RawJson; pull?: RawJson | undefined },
+    { arrayMatching, ...options }: ArrayMatchingOption,
+    keys: readonly DocumentKey[] = [],
+  ): Promise<QueryResult> {
+    const { namespace, name: collection } = this.#collection;
+    const matching = arrayMatchingOf(arrayMatching, (fields.filter ?? pull) !== undefined);
+    const present = Object.entries<unknown>({ ...fields, array_matching: matching }).filter(
+      ([, value]) => value !== undefined && value !== null,
+    );
+    return this.#executor.execute(
+      { kind, keys, body: { namespace, collection, ...Object.fromEntries(present) } },
+      options,
+    );
+  }
+}
+
+/** The body of a request, with its key resolved. */
+export function requestBody({ body, keys }: DocumentRequest, locate: KeyResolver): Document {
+  const [address] = keys.map(locate);
+  return address === undefined ? body : { ...body, key: address.name ?? address.urn.uuid };
+}
+
+/** Runs a request outside a transaction, and fetches all of its rows. */
+export function executeRequest(
+  core: ClientCore,
+  request: DocumentRequest,
+  locate: KeyResolver,
+  options: InvokeOptions,
+): Promise<QueryResult> {
+  const body = requestBody(request, locate);
+  // A filter may scan for long, so like a query it is exempt from the attempt timeout.
+  const call = request.keys.length === 0 ? { query: "" } : {};
+  const send = (began: number): Promise<CallReply> => {
+    if (request.kind === "write") {
+      const outlastsTimeout = request.keys.length === 0 && hasDefaultTimeout(core, options);
+      return invokeRaw(core, "writeDocuments", options, { body }, { ...call, outlastsTimeout });
+    }
+    return sendRead(core, body, options, began);
+  };
+  return query(core, "", {}, options, send, request.kind === "read");
+}
+
+/** Iterates over the matches of a filter. If the cursor is lost, it starts again and skips the keys already seen. */
+export async function* streamDocuments(
+  core: ClientCore,
+  { namespace, name }: CollectionRef,
+  filter: unknown,
+  options: ReadOptions,
+): AsyncGenerator<Document> {
+  const body = {
+    op: "find",
+    namespace,
+    collection: name,
+    filter: encodeFilter(filter),
+    array_matching: "elements",
+  };
+  // A second run would read another snapshot.
+  let mayRerun = !core.options.read.withOverrides(options).isSnapshot;
+  const seen = new Set<unknown>();
+  for (let reruns = 0; ; reruns++) {
+    const rows = new RowIterator<Document>(core, "", {}, options, { send: () => sendRead(core, body, options) });
+    try {
+      for await (const row of rows) {
+        if (!seen.has(row["_key"])) {
+          mayRerun &&= seen.add(row["_key"]).size <= SEEN_KEYS_MAX;
+          reruns = 0;
+          yield row;
+        }
+      }
+      logWarnings(rows.warnings);
+      return;
+    } catch (error) {
+      if (!(mayRerun && rows.stats !== null && isLostCursor(error) && reruns < RERUNS_MAX)) {
+        throw error;
+      }
+    }
+  }
+}
+
+function sendRead(
+  core: ClientCore,
+  body: Document,
+  options: InvokeOptions,
+  began = core.runtime.clock(),
+): Promise<CallReply> {
+  const { read, headers } = sessionRead(core, options);
+  const parts = { body: { ...body, consistency: read.consistency, max_lag_ms: read.maxLagMs } };
+  return invokeRaw(core, "readDocuments", options, parts, { query: "", began, headers, anyReplica: read.anyReplica });
+}
+
+/** The only row of a result, or null. Warnings are logged, since the return value cannot carry them. */
+function firstRow({ results, warnings }: QueryResult): unknown {
+  logWarnings(warnings);
+  return results[0] ?? null;
+}
+
+/** Logs the warnings of a statement that the application did not write. */
+export function logWarnings(warnings: readonly QueryWarning[]): void {
+  for (const { message } of warnings) {
+    warn(message);
+  }
+}
+
+function shapeOf(sort: unknown, fields: unknown, skip: unknown): Document {
+  const selected = isObject(fields) ? { projection: structuredClone(fields) } : { fields: toList(fields) };
+  return { sort: sortPaths(sort), skip: skip === 0 ? undefined : skip, ...selected };
+}
+
+function toList(value: unknown): unknown[] | undefined {
+  return value === undefined || value === null ? undefined : [value].flat();
+}
