@@ -259,7 +259,7 @@ nav:
       - 0018 An entity cache in front of RocksDB: adr/0018-an-entity-cache-after-all.md
       - 0019 Conformance adapters are processes that exchange JSON lines: adr/0019-an-adapter-is-a-process.md
       - "0020 themis-js uses node:http, and fetch only in browsers": adr/0020-node-http-instead-of-fetch.md
-      - 0021 JavaScript rounds integers beyond 2^53 by default: adr/0021-integers-in-javascript.md
+      - 0021 JavaScript reads integers beyond 2^53 as BigInts: adr/0021-integers-in-javascript.md
       - 0022 themis-java uses java.net.http, without its implicit retries: adr/0022-java-http-client-held-tight.md
       - 0023 Election timeouts by rank: adr/0023-election-timeouts.md
       - 0024 Idle groups quiesce: adr/0024-quiescence.md
