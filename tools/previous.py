@@ -2,10 +2,10 @@
 
 Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout without history has them too. Once for
 each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
-native modules, and its `themis-server` and `themis-admin`. A second archive has the tests of the release's SDKs.
+native modules, and its `themis-server` and `themis-admin`.
 
     python -m tools.previous              prepare those that tests use, so that none waits for a compiler
-    python -m tools.previous --pack REV   add the archives of REV: done once for each release, at its tag
+    python -m tools.previous --pack REV   add the archive of REV: done once for each release, at its tag
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ import subprocess
 import sys
 import tarfile
 import tomllib
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -36,9 +37,21 @@ TESTED = [PREVIOUS] if matrices.is_sampled() else RELEASES
 """Each older release takes a minute to compile, so only a full run has them."""
 _ARCHIVE_BYTES_MAX = 3_000_000
 _PACKED = (
+    "README.md",
+    "clients/java/README.md",
+    "clients/java/samples",
     "clients/java/src/main",
+    "clients/javascript/README.md",
+    "clients/javascript/samples",
     "clients/javascript/src",
+    "clients/python/README.md",
+    "clients/python/samples",
     "clients/python/src",
+    "docs/concepts",
+    "docs/develop",
+    "docs/operate",
+    "docs/tutorial.md",
+    ":!*.png",
     "requirements/build.lock",
     "requirements/runtime.lock",
     "server/native/Cargo.lock",
@@ -51,18 +64,7 @@ _PACKED = (
     "server/src",
     ":!server/src/themis_server/console",
 )
-"""The archived paths: the server and the SDKs, without tests or the built console."""
-_PACKED_TESTS = (
-    "clients/java/README.md",
-    "clients/java/src/test/java",
-    "clients/javascript/README.md",
-    "clients/javascript/tests",
-    "clients/python/README.md",
-    "clients/python/samples",
-    "clients/python/tests",
-    "spec/vectors",
-)
-"""The SDKs' tests, and the files that they read or run."""
+"""The archived paths: the server, the SDKs, and the examples that users have copied. No tests or built console."""
 _PROGRAMS = {"themis-admin": "themis_server.cli.admin", "themis-server": "themis_server.cli"}
 """The server comes last: it marks a release as prepared."""
 _OWN_VERSION = re.compile(rb'(?<=name = "themis-)(native|rocks)"\nversion = ".*"')
@@ -74,14 +76,12 @@ class PreviousError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class PreviousRelease:
-    """An earlier release with the archives of its sources and of its SDKs' tests."""
+    """An earlier release with the archive of its sources."""
 
     version: str
     commit: str
     archive: Path
     sha256: str
-    tests_archive: Path
-    tests_sha256: str
 
     @property
     def home(self) -> Path:
@@ -102,8 +102,7 @@ class PreviousRelease:
 def known(which: str = PREVIOUS) -> PreviousRelease:
     """Return one of `RELEASES`."""
     said = tomllib.loads((_FOLDER / f"{which}.toml").read_text(encoding="utf-8"))
-    sources, tests = _FOLDER / said["archive"], _FOLDER / said["tests_archive"]
-    return PreviousRelease(said["version"], said["commit"], sources, said["sha256"], tests, said["tests_sha256"])
+    return PreviousRelease(said["version"], said["commit"], _FOLDER / said["archive"], said["sha256"])
 
 
 def prepare(which: str = PREVIOUS) -> PreviousRelease:
@@ -123,20 +122,43 @@ def prepare(which: str = PREVIOUS) -> PreviousRelease:
     return previous
 
 
+def sources() -> Path:
+    """Return a folder with the sources of the previous release. Unlike `prepare`, it builds nothing."""
+    previous = known()
+    folder = previous.home.with_suffix(".sources")
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with folder.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not folder.exists():
+            unpack(previous, folder.with_suffix(".partial"))
+            folder.with_suffix(".partial").rename(folder)
+    return folder
+
+
+def examples(pattern: str, programs_of: Callable[[str], Iterable[str]]) -> dict[str, str]:
+    """Return the programs in some files of this tree, and those of the previous release that have changed since.
+
+    Args:
+        pattern: A glob pattern from the top of the tree.
+        programs_of: Returns the programs in the text of a file.
+
+    Returns:
+        The programs by names such as `docs/develop/java.md-2` and `0.7/docs/develop/java.md-2`.
+    """
+    found: dict[str, str] = {}
+    for prefix, root in (("", tree.ROOT), (f"{PREVIOUS}/", sources())):
+        for path in sorted(root.glob(pattern)):
+            for number, program in enumerate(programs_of(path.read_text(encoding="utf-8")), start=1):
+                if program not in found.values():
+                    found[f"{prefix}{path.relative_to(root)}-{number}"] = program
+    return found
+
+
 def unpack(previous: PreviousRelease, home: Path) -> None:
     """Extract a release's sources. Raise `PreviousError` if the archive does not match the manifest."""
-    _extract(previous.archive, previous.sha256, home)
-
-
-def unpack_tests(previous: PreviousRelease, home: Path) -> None:
-    """Extract the tests of a release's SDKs. Raise `PreviousError` if the archive does not match the manifest."""
-    _extract(previous.tests_archive, previous.tests_sha256, home)
-
-
-def _extract(path: Path, sha256: str, home: Path) -> None:
-    packed = path.read_bytes()
-    if hashlib.sha256(packed).hexdigest() != sha256:
-        raise PreviousError(f"{path} is not the archive that its manifest names: its digest differs")
+    packed = previous.archive.read_bytes()
+    if hashlib.sha256(packed).hexdigest() != previous.sha256:
+        raise PreviousError(f"{previous.archive} is not the archive that its manifest names: its digest differs")
     with tarfile.open(fileobj=io.BytesIO(lzma.decompress(packed))) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Python 3.11.2 has no filters
         archive.extractall(home)
@@ -218,7 +240,7 @@ def _run(command: list[str], folder: Path = tree.ROOT, /, **environment: str) ->
 
 
 def pack(revision: str) -> PreviousRelease:
-    """Record a revision as an earlier release: write its archives and the manifest.
+    """Record a revision as an earlier release: write its archive and the manifest.
 
     Raises:
         PreviousError: There is no such revision, or the archive is too large.
@@ -227,19 +249,17 @@ def pack(revision: str) -> PreviousRelease:
     version = _git("show", f"{commit}:server/src/themis_server/__init__.py").decode()
     version = version.partition('__version__ = "')[2].partition('"')[0]
     release = version.rpartition(".")[0]
-    sources, tests = _FOLDER / f"{release}.tar.xz", _FOLDER / f"{release}-tests.tar.xz"
-    made = PreviousRelease(
-        version, commit, sources, _archive(commit, _PACKED, sources), tests, _archive(commit, _PACKED_TESTS, tests)
-    )
+    archive = _FOLDER / f"{release}.tar.xz"
+    made = PreviousRelease(version, commit, archive, _archive(commit, archive))
     lines = [f"{name} = {value!r}".replace("'", '"') for name, value in _said(made)]
     text = "\n".join(["# Written by `python -m tools.previous --pack REV`.", *lines, ""])
     (_FOLDER / f"{release}.toml").write_text(text, encoding="utf-8")
     return made
 
 
-def _archive(commit: str, paths: tuple[str, ...], target: Path) -> str:
-    """Write an archive of a commit's paths, and return its digest."""
-    packed = lzma.compress(_git("archive", "--format=tar", commit, *paths), preset=9 | lzma.PRESET_EXTREME)
+def _archive(commit: str, target: Path) -> str:
+    """Write the archive of a commit, and return its digest."""
+    packed = lzma.compress(_git("archive", "--format=tar", commit, *_PACKED), preset=9 | lzma.PRESET_EXTREME)
     if len(packed) > _ARCHIVE_BYTES_MAX:
         raise PreviousError(f"the archive would have {len(packed)} bytes, more than {_ARCHIVE_BYTES_MAX}")
     target.write_bytes(packed)
@@ -252,8 +272,6 @@ def _said(previous: PreviousRelease) -> list[tuple[str, str]]:
         ("commit", previous.commit),
         ("archive", previous.archive.name),
         ("sha256", previous.sha256),
-        ("tests_archive", previous.tests_archive.name),
-        ("tests_sha256", previous.tests_sha256),
     ]
 
 

@@ -62,7 +62,6 @@ PARTS = (
     Part("integration", "real server processes: HTTP, SDK, crashes, fuzzing, the demo", programs=(*_TOOLS, "psql")),
     Part("console-browser", "the web console in headless Chromium against real clusters", programs=("chromium",)),
     Part("mutants", "mutation tests: the conformance suite detects faults in the SDKs and the server", _BOTH),
-    Part("compatibility", "the released SDKs' own tests and public signatures, on today's SDKs", _BOTH),
     Part("conformance-java", "the conformance suite on themis-java", ("java",)),
     Part("conformance-python", "the conformance suite on themis-python"),
     Part("conformance-javascript", "the conformance suite on themis-js", ("javascript",)),

@@ -1,7 +1,7 @@
 """The first lines of each SDK's README work when they are pasted, and so do the JavaScript and Java of docs/develop.
 
-They run against a node and the package as it was built, installed in a project of its own. What is Python in docs/ is
-run by server/tests/integration/test_documentation.py.
+So do those of the previous release. They run against a node and the package as it was built, installed in a project of
+its own. What is Python in docs/ is run by server/tests/integration/test_documentation.py.
 """
 
 from __future__ import annotations
@@ -11,35 +11,35 @@ import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
 
-from tools import ports, sdks, tree
+from tools import ports, previous, sdks, tree
 from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 from tools.cluster import process
 
 _DOCUMENTED = "http://127.0.0.1:8080"
-_BLOCK = re.compile(r"^```(javascript|java)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+_BLOCK = re.compile(r"^```(javascript|java|python)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 _SCENARIO = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 _CLASS = re.compile(r"^(?:public )?(?:final )?class (\w+)", re.MULTILINE)
 
 pytestmark = pytest.mark.timeout(180)
 
 
-def pages(language: str) -> list[tuple[str, str]]:
-    """The programs of the pages for developers: where each stands, and its text."""
-    found = []
-    for path in sorted((tree.ROOT / "docs/develop").glob("*.md")):
-        texts = [text for kind, text in _BLOCK.findall(path.read_text(encoding="utf-8")) if kind == language]
-        found += [(f"{path.stem}-{number}", text) for number, text in enumerate(texts, start=1)]
-    return found
+def pages(language: str) -> dict[str, str]:
+    """The programs of the pages for developers, by where each stands."""
+    return previous.examples("docs/develop/*.md", partial(_programs, language))
 
 
-def first_lines(language: str, readme: str = "clients/{language}/README.md") -> str:
-    text = (tree.ROOT / readme.format(language=language)).read_text(encoding="utf-8")
-    return text.split(f"```{language}\n", 1)[1].split("```", 1)[0]
+def first_lines(language: str, readme: str = "clients/{language}/README.md") -> Iterable[str]:
+    return previous.examples(readme.format(language=language), lambda text: _programs(language, text)[:1]).values()
+
+
+def _programs(language: str, page: str) -> list[str]:
+    return [text for kind, text in _BLOCK.findall(page) if kind == language]
 
 
 def run(*command: str | Path, folder: Path, given: str | None = None) -> str:
@@ -111,53 +111,58 @@ def java(tmp_path_factory: pytest.TempPathFactory, endpoint: str) -> Callable[[s
 
 
 def test_the_first_lines_of_the_python_readme(endpoint: str, tmp_path: Path) -> None:
-    program = first_lines("python").replace(_DOCUMENTED, endpoint)
-    assert "Alice" in run(sys.executable, "-c", program, folder=tmp_path)
+    for program in first_lines("python"):
+        assert "Alice" in run(sys.executable, "-c", program.replace(_DOCUMENTED, endpoint), folder=tmp_path)
 
 
 @pytest.mark.slow
 def test_the_first_lines_of_the_javascript_readme(javascript: Callable[[str], str]) -> None:
-    assert "Alice" in javascript(first_lines("javascript"))
+    for program in first_lines("javascript"):
+        assert "Alice" in javascript(program)
 
 
 @pytest.mark.slow
 def test_the_first_lines_of_the_java_readme(java: Callable[[str], str]) -> None:
-    assert "Alice" in java(first_lines("java"))
+    for program in first_lines("java"):
+        assert "Alice" in java(program)
 
 
 def test_the_python_of_the_first_page(endpoint: str, tmp_path: Path) -> None:
-    program = first_lines("python", "README.md").replace(_DOCUMENTED, endpoint)
-    assert run(sys.executable, "-c", program, folder=tmp_path).endswith("\n['Alice']\n")
+    for program in first_lines("python", "README.md"):
+        said = run(sys.executable, "-c", program.replace(_DOCUMENTED, endpoint), folder=tmp_path)
+        assert said.endswith("\n['Alice']\n")
 
 
 def test_the_javascript_of_the_first_page(javascript: Callable[[str], str]) -> None:
-    assert "Alice" in javascript(first_lines("javascript", "README.md"))
+    for program in first_lines("javascript", "README.md"):
+        assert "Alice" in javascript(program)
 
 
 @pytest.mark.slow
 def test_the_java_of_the_first_page(java: Callable[[str], str]) -> None:
-    program = f"""\
+    for lines in first_lines("java", "README.md"):
+        program = f"""\
 import dev.themisdb.client.Themis;
 import java.util.Map;
 
 class FirstPage {{
   public static void main(String[] arguments) {{
-{first_lines("java", "README.md")}
+{lines}
   }}
 }}
 """
-    assert "Alice" in java(program)
+        assert "Alice" in java(program)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("where", "program"), pages("javascript"), ids=[where for where, _ in pages("javascript")])
-def test_the_javascript_of_the_documentation(where: str, program: str, javascript: Callable[[str], str]) -> None:
+@pytest.mark.parametrize("program", pages("javascript").values(), ids=pages("javascript"))
+def test_the_javascript_of_the_documentation(program: str, javascript: Callable[[str], str]) -> None:
     javascript(program)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("where", "program"), pages("java"), ids=[where for where, _ in pages("java")])
-def test_the_java_of_the_documentation(where: str, program: str, java: Callable[[str], str]) -> None:
+@pytest.mark.parametrize("program", pages("java").values(), ids=pages("java"))
+def test_the_java_of_the_documentation(program: str, java: Callable[[str], str]) -> None:
     java(program)
 
 

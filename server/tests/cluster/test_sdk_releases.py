@@ -1,54 +1,30 @@
-"""SDKs and servers of this release and the one before, each with the other: the table in docs/install.md.
+"""The samples and SDKs of the previous release work with this tree, and today's SDKs with its server.
 
-The programs use what both releases have, so the same text runs with either SDK.
+The samples use `connect`, so a program for `ThemisClient` runs beside them.
 """
 
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from uuid import uuid4
 
 import pytest
 
-from themis import BadRequest, NotFound, SchemaViolation, ThemisClient
+from themis import ConfigurationError, ThemisClient
 from tools import previous, scratch_node, sdks, tree
-from tools.previous import PreviousRelease
-
-Program = Callable[[Path | None, Path], list[str]]
-"""Makes the command that runs a program with the SDK in the sources of the release before, or with today's."""
-
-
-@pytest.fixture(scope="module")
-def before() -> PreviousRelease:
-    """The release before, made runnable."""
-    return previous.prepare()
-
-
-@pytest.fixture(scope="module")
-def newer() -> Iterator[str]:
-    """A node of today."""
-    with scratch_node.running("sdk-releases-newer") as endpoint:
-        yield endpoint
-
-
-@pytest.fixture(scope="module")
-def older(before: PreviousRelease) -> Iterator[str]:
-    """A node of the release before."""
-    with scratch_node.running("sdk-releases-older", before.program) as endpoint:
-        yield endpoint
-
+from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 
 PYTHON = """
-import sys
+import os
 from uuid import uuid4
 import themis
 from themis import NOT_MODIFIED, PreconditionFailed, ThemisClient
 
-with ThemisClient([sys.argv[1]]) as db:
+with ThemisClient([os.environ["THEMIS_ENDPOINT"]]) as db:
     people, alice, bob, nobody = f"people_{uuid4().hex}", *(str(uuid4()) for _ in range(3))
     written = db.put("document", people, alice, {"name": "Alice", "age": 30})
     db.patch("document", people, alice, {"age": 31}, if_match=written.version)
@@ -76,9 +52,9 @@ print(themis.__version__)
 JAVASCRIPT = """
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-const { ThemisClient, VERSION } = await import(process.argv[2]);
+import { ThemisClient, VERSION } from "themis-js";
 
-const db = new ThemisClient({ endpoints: [process.argv[3]] });
+const db = new ThemisClient({ endpoints: [process.env.THEMIS_ENDPOINT] });
 const people = `people_${randomUUID().replaceAll("-", "")}`;
 const [alice, bob, nobody] = [randomUUID(), randomUUID(), randomUUID()];
 const written = await db.put("document", people, alice, { name: "Alice", age: 30 });
@@ -101,6 +77,9 @@ console.log(VERSION);
 """
 
 JAVA = """
+package dev.themisdb.samples;
+
+import dev.themisdb.client.ClientBuilder;
 import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
@@ -110,7 +89,7 @@ import java.util.UUID;
 
 class Use {
   public static void main(String[] arguments) {
-    try (ThemisClient db = ThemisClient.builder().endpoints(arguments[0]).build()) {
+    try (ThemisClient db = ThemisClient.builder().endpoints(System.getenv("THEMIS_ENDPOINT")).build()) {
       String people = "people_" + UUID.randomUUID().toString().replace("-", "");
       String alice = UUID.randomUUID().toString();
       WriteResult written = db.put("document", people, alice, Map.of("name", "Alice", "age", 30));
@@ -121,7 +100,7 @@ class Use {
       same(Optional.empty(), db.get("document", people, alice));
       db.dropCollection(people);
     }
-    System.out.println("done");
+    System.out.println(ClientBuilder.SDK_VERSION);
   }
 
   private static void same(Object expected, Object found) {
@@ -131,112 +110,76 @@ class Use {
 """
 
 
-def _python(sources: Path | None, folder: Path) -> list[str]:
-    program = folder / "use.py"
-    program.write_text(PYTHON, encoding="utf-8")
-    sdk = tree.CLIENT if sources is None else sources / "clients/python"
-    return ["env", f"PYTHONPATH={sdk / 'src'}", sys.executable, str(program)]
+def _python(sdk_root: Path, folder: Path) -> list[list[str]]:
+    (folder / "use.py").write_text(PYTHON, encoding="utf-8")
+    path = f"PYTHONPATH={sdk_root / 'clients/python/src'}"
+    return [["env", path, sys.executable, str(program)] for program in sorted(folder.glob("*.py"))]
 
 
-def _javascript(sources: Path | None, folder: Path) -> list[str]:
+def _javascript(sdk_root: Path, folder: Path) -> list[list[str]]:
     if not (tree.JAVASCRIPT / "dist").is_dir():
         pytest.skip("themis-js is not built: ./themis test cluster does it")
-    program = folder / "use.mjs"
-    program.write_text(JAVASCRIPT, encoding="utf-8")
-    sdk = tree.JAVASCRIPT / "dist/esm/index.js"
-    if sources is not None:
-        sdk = folder / "themis.mjs"
-        esbuild = [tree.JAVASCRIPT / "node_modules/.bin/esbuild", sources / "clients/javascript/src/index.ts"]
-        _run([*esbuild, "--bundle", "--platform=node", "--format=esm", f"--outfile={sdk}", "--log-level=warning"])
-    return ["node", str(program), sdk.as_uri()]
+    (folder / "use.mjs").write_text(JAVASCRIPT, encoding="utf-8")
+    package = folder / "node_modules/themis-js"
+    package.parent.mkdir()
+    if sdk_root == tree.ROOT:
+        package.symlink_to(tree.JAVASCRIPT)
+    else:
+        entries = [sdk_root / f"clients/javascript/src/{name}.ts" for name in ("index", "testing")]
+        options = ["--bundle", "--splitting", "--platform=node", "--format=esm", "--log-level=warning"]
+        _run([tree.JAVASCRIPT / "node_modules/.bin/esbuild", *entries, *options, f"--outdir={package}"])
+        manifest = '{"type": "module", "exports": {".": "./index.js", "./testing": "./testing.js"}}'
+        (package / "package.json").write_text(manifest, encoding="utf-8")
+    return [["node", str(program)] for program in sorted(folder.glob("*.mjs"))]
 
 
-def _java(sources: Path | None, folder: Path) -> list[str]:
+def _java(sdk_root: Path, folder: Path) -> list[list[str]]:
     if not sdks.java_libraries():
         pytest.skip("themis-java is not built: ./themis test cluster does it")
-    libraries = os.pathsep.join(map(str, sdks.java_libraries()))
-    sdk = tree.JAVA / "target/classes"
-    if sources is not None:
-        sdk = folder / "themis"
-        # A module would look for its libraries elsewhere than on the class path.
-        texts = [path for path in (sources / "clients/java/src").rglob("*.java") if path.name != "module-info.java"]
-        _run(["javac", "-nowarn", "-proc:none", "-cp", libraries, "-d", sdk, *texts])
-    program = folder / "Use.java"
-    program.write_text(JAVA, encoding="utf-8")
-    return ["java", "-cp", f"{sdk}{os.pathsep}{libraries}", str(program)]
+    samples = folder / "src/main/java/dev/themisdb/samples"
+    (samples / "Use.java").write_text(JAVA, encoding="utf-8")
+    sources, path = sorted(samples.glob("*.java")), [folder / "classes", *sdks.java_libraries()]
+    names = [source.stem for source in sources if "void main(" in source.read_text(encoding="utf-8")]
+    if sdk_root == tree.ROOT:
+        path.append(tree.JAVA / "target/classes")
+    else:
+        sources += (sdk_root / "clients/java/src/main/java/dev").rglob("*.java")
+    class_path = os.pathsep.join(map(str, path))
+    _run(["javac", *BRIEF_JDK_TOOL, "-nowarn", "-proc:none", "-cp", class_path, "-d", path[0], *sources])
+    return [["java", *BRIEF_JVM, "-cp", class_path, f"dev.themisdb.samples.{name}"] for name in names]
 
 
-def _run(command: Sequence[str | Path]) -> str:
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+def _run(command: Sequence[str | Path], endpoint: str = "") -> str:
+    environment = {**os.environ, "THEMIS_ENDPOINT": endpoint, "SECONDS": "1"}
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, f"{command[-1]}\n{done.stdout}{done.stderr}"
     return done.stdout
 
 
-PROGRAMS: Mapping[str, Program] = {"python": _python, "javascript": _javascript, "java": _java}
+COMMANDS = {"python": _python, "javascript": _javascript, "java": _java}
+"""For each language: given a tree with an SDK and a copy of the samples, the commands that run them."""
 
 
-@pytest.mark.parametrize("language", PROGRAMS)
-def test_an_sdk_of_the_release_before_works_with_this_server(
-    before: PreviousRelease, newer: str, tmp_path: Path, language: str
-) -> None:
-    said = _run([*PROGRAMS[language](before.home, tmp_path), newer])
-    assert said == ("done\n" if language == "java" else f"{before.version}\n")
+@pytest.mark.parametrize("language", COMMANDS)
+@pytest.mark.parametrize(("sdk", "server"), [("previous", "current"), ("current", "current"), ("current", "previous")])
+def test_the_programs_of_the_previous_release_run(sdk: str, server: str, language: str, tmp_path: Path) -> None:
+    folder = shutil.copytree(previous.sources() / f"clients/{language}/samples", tmp_path / "samples")
+    commands = COMMANDS[language](tree.ROOT if sdk == "current" else previous.sources(), folder)
+    program = [] if server == "current" else [previous.prepare().program]
 
+    with scratch_node.running(f"sdk-releases-{sdk}-{server}-{language}", *program) as endpoint:
+        said = [_run(command, endpoint) for command in commands]
 
-@pytest.mark.parametrize("language", PROGRAMS)
-def test_an_sdk_of_this_release_does_with_the_server_before_what_that_can(
-    older: str, tmp_path: Path, language: str
-) -> None:
-    assert _run([*PROGRAMS[language](None, tmp_path), older])
-
-
-def test_this_sdk_uses_the_indexes_schemas_and_points_of_the_server_before(older: str) -> None:
-    with ThemisClient([older]) as db:
-        db.put("document", "things", "one", {"a": 1})
-        assert db.create_index("things", ["a"]).fields == ["a"]
-        db.set_schema("things", {"required": ["a"]})
-        with pytest.raises(SchemaViolation):
-            db.put("document", "things", "two", {})
-        db.append_points("cpu", [{"time": 1, "usage": 2.5}])
-        assert [list(series.values["usage"]) for series in db.query_points("cpu")] == [[2.5]]
-        assert db.query("FOR one IN things RETURN one.a") == [1]
+    assert len(said) > 15
+    assert all(said)
+    assert (said[-1] == f"{previous.known().version}\n") == (sdk == "previous")
 
 
 @pytest.mark.full
-def test_release_0_4_refuses_placement_and_scope() -> None:
+def test_an_older_server_is_refused_by_its_version() -> None:
     with (
-        scratch_node.running("sdk-releases-unplaced", previous.prepare("0.4").program) as endpoint,
-        ThemisClient([endpoint], namespace="unplaced") as db,
+        scratch_node.running("sdk-releases-refused", previous.prepare("0.6").program) as endpoint,
+        ThemisClient([endpoint]) as client,
+        pytest.raises(ConfigurationError, match=r"runs ThemisDB 0\.6\.0, but this SDK needs 0\.7 or later"),
     ):
-        with pytest.raises(BadRequest, match="placement"):
-            db.create_namespace("unplaced", placement="colocated")
-        assert db.create_namespace("unplaced").placement is None
-        db.create_collection("tickets", "document")
-        with pytest.raises(BadRequest, match="scope"):
-            db.create_index("tickets", ["owner"], scope="global")
-        with pytest.raises(NotFound, match="no operation"):
-            db.set_placement("unplaced", "colocated")
-        assert db.list_indexes("tickets") == []
-        with pytest.raises(BadRequest) as refused:  # it has read the position, after refusing the POST
-            db.changes("tickets", since="x" * 5000)
-        assert refused.value.code == "invalid_position"
-
-
-@pytest.mark.full
-def test_what_an_older_server_cannot_it_refuses_and_changes_nothing() -> None:
-    program, key = previous.prepare(previous.FIRST).program, str(uuid4())
-    with scratch_node.running("sdk-releases-first", program) as endpoint, ThemisClient([endpoint]) as db:
-        db.put("document", "things", key, {"a": 1})
-        with pytest.raises(NotFound, match="no operation"):
-            db.create_index("things", ["a"])
-        with pytest.raises(NotFound, match="no operation"):
-            db.set_schema("things", {})
-        with pytest.raises(NotFound, match="no operation"):
-            db.vector_search([1.0], collection="things")
-        with pytest.raises(NotFound, match="no operation"):
-            db.graph_traverse("things/one")
-        with pytest.raises(NotFound, match="no operation"):
-            db.append_points("cpu", [{"time": 1, "usage": 2.5}])
-        with pytest.raises(NotFound, match="no operation"):
-            db.query_points("cpu")
-        assert [one.doc for one in db.iterate("things")] == [{"a": 1}]
+        client.put("document", "things", "one", {"a": 1})

@@ -1,4 +1,4 @@
-"""The examples in README.md and docs/ run as they are written, against a real node.
+"""The examples in README.md and docs/, also those of the previous release, run as they are written on a real node.
 
 Python blocks run one after the other in one interpreter a page; sh blocks run in one shell a page, and every request
 they make must be answered as well as the page says.
@@ -10,13 +10,12 @@ import re
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
 from server.tests.process import Fleet
+from tools import previous
 
-ROOT = Path(__file__).resolve().parents[3]
 _DOCUMENTED = "http://127.0.0.1:8080"
 _BLOCK = re.compile(r"^```(python|sh)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 # What the pages show on purpose beside success: not modified, and a precondition that does not hold.
@@ -32,13 +31,16 @@ _SKIPPED = {
 
 
 def _blocks(language: str) -> list[tuple[str, str]]:
+    def joined(page: str) -> list[str]:
+        texts = [text for kind, text in _BLOCK.findall(page) if kind == language]
+        return ["\n".join(texts)] if texts else []
+
     found = []
-    for path in [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
-        name = path.relative_to(ROOT).as_posix()
-        texts = [text for kind, text in _BLOCK.findall(path.read_text(encoding="utf-8")) if kind == language]
-        runnable = name == "docs/reference/themis-client.md" or not name.startswith("docs/reference/")
-        if texts and runnable and _SKIPPED.get(name) != language:
-            found.append((name, "\n".join(texts)))
+    for name, program in (previous.examples("README.md", joined) | previous.examples("docs/**/*.md", joined)).items():
+        page = name.removeprefix(f"{previous.PREVIOUS}/").removesuffix("-1")
+        runnable = page == "docs/reference/themis-client.md" or not page.startswith("docs/reference/")
+        if runnable and _SKIPPED.get(page) != language:
+            found.append((name, program))
     return found
 
 

@@ -1,4 +1,4 @@
-"""docs/tutorial.md works with the built packages, outside the source tree.
+"""docs/tutorial.md, also that of the previous release, works with the built packages, outside the source tree.
 
 A block with a title is a file, a `bash` block is run, and a `text` block is output of the block before it.
 """
@@ -14,18 +14,19 @@ from pathlib import Path
 
 import pytest
 
-from tools import ports, tree
+from tools import ports, previous
 from tools.package.tests.installing import environment_with, the
 
 _BLOCK = re.compile(r'^```(\w+)(?: title="(.+?)")?\n(.*?)^```$', re.MULTILINE | re.DOTALL)
 _PORT = re.compile(r"\b[89]08\d\b")
 _SEPARATOR = "=== next block ==="
+_TUTORIALS = previous.examples("docs/tutorial.md", lambda page: ["\n".join(one[0] for one in _BLOCK.finditer(page))])
 
 
-def follow(programs: Path, folder: Path) -> None:
+def follow(tutorial: str, programs: Path, folder: Path) -> None:
     """Run the tutorial on free ports, in one shell that stops at the first failure."""
     offset = ports.block() - 8080
-    page = _PORT.sub(lambda port: str(int(port[0]) + offset), (tree.ROOT / "docs/tutorial.md").read_text())
+    page = _PORT.sub(lambda port: str(int(port[0]) + offset), tutorial)
     commands: list[str] = []
     expected: dict[int, str] = {}
     for language, name, text in _BLOCK.findall(page):
@@ -66,7 +67,8 @@ def _run(script: str, programs: Path, folder: Path) -> str:
 
 @pytest.mark.slow
 @pytest.mark.timeout(900)
-def test_the_tutorial_works_as_written(tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", _TUTORIALS)
+def test_the_tutorial_works_as_written(name: str, tmp_path: Path) -> None:
     programs = environment_with(tmp_path / "venv", the("themis_server-*.whl"), the("themis_python-*.whl"))
 
-    follow(programs, tmp_path)
+    follow(_TUTORIALS[name], programs, tmp_path)

@@ -1,1 +1,0 @@
-"""Programs that print what an SDK sends and returns for batches of awkward keys and values, to compare releases."""
