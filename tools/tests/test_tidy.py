@@ -43,11 +43,18 @@ def test_a_file_past_the_limit_is_too_long(plant: Plant) -> None:
             "src/_generated/c.py": limit * 2,
             "src/retry.ts": limit * 2,
             "src/main/java/Retry.java": limit * 2,
+            "src/main/java/AsyncRetry.java": "// Generated from Retry by a tool: do not edit.\n" + limit,
+            "src/quoted.py": limit + 'MARK = "Generated from spec/: do not edit."\n',
             "src/main/java/generated/Models.java": limit * 2,
         }
     )
 
-    assert found(sizes.check(tree)) == [("a.py", 1001), ("src/main/java/Retry.java", 2000), ("src/retry.ts", 2000)]
+    assert found(sizes.check(tree)) == [
+        ("a.py", 1001),
+        ("src/main/java/Retry.java", 2000),
+        ("src/quoted.py", 1001),
+        ("src/retry.ts", 2000),
+    ]
 
 
 def test_a_file_of_a_megabyte_is_data(plant: Plant) -> None:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
 from tools import tree
+
+_HEADER = re.compile(r"\W*Generated from .*: do not edit\.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +59,7 @@ class Tree:
                     yield name, text
 
 
-def is_generated(name: str) -> bool:
-    """Whether a file is generated."""
-    return "/_generated/" in f"/{name}" or (name.endswith(".java") and "/generated/" in name)
+def is_generated(name: str, text: str = "") -> bool:
+    """Whether a file is generated: it lies in a folder of such files, or its first line says so."""
+    in_folder = "/_generated/" in f"/{name}" or (name.endswith(".java") and "/generated/" in name)
+    return in_folder or _HEADER.match(text) is not None

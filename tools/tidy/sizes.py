@@ -17,7 +17,7 @@ def check(tree: Tree) -> Iterator[Fault]:
     """Find sources of more than `LINES_MAX` lines, and files of more than `BYTES_MAX` bytes, unless generated."""
     for name, text in tree.texts(*SOURCES):
         lines = text.count("\n")
-        if lines > LINES_MAX and not is_generated(name):
+        if lines > LINES_MAX and not is_generated(name, text):
             yield Fault(name, lines, f"{lines} lines, at most {LINES_MAX}: split it by concept")
     for name in tree.files:
         size = (tree.root / name).stat().st_size
