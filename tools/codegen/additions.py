@@ -6,7 +6,6 @@ body, where array indexes are omitted and the last segment may be a value of an 
 
 from __future__ import annotations
 
-import textwrap
 from collections.abc import Iterator, Mapping
 from typing import Any, Final, TypeAlias
 
@@ -72,38 +71,7 @@ def _resolve(document: _Node, node: _Node) -> _Node:
     return node
 
 
-def _lines(names: list[str], indent: int) -> str:
-    text = ", ".join(f'"{name}"' for name in names)
-    return textwrap.indent(
-        textwrap.fill(text, 96 - indent, break_long_words=False, break_on_hyphens=False), " " * indent
-    )
-
-
 def emit_python_additions(additions: Additions) -> str:
     """Return additions.py."""
     text = f'"""{_ABOUT}. {_NOTICE}"""\n\nfrom typing import Final\n\nADDITIONS: Final = {dict(additions)!r}\n'
     return format_python(text, "additions.py")
-
-
-def emit_java_additions(additions: Additions) -> str:
-    """Return Additions.java."""
-    entries = ",\n".join(
-        f'          Map.entry("{name}", "{release}")' for release, names in additions.items() for name in names
-    )
-    return f"""// {_NOTICE}
-
-package dev.themisdb.client.generated;
-
-import java.util.Map;
-
-/** {_ABOUT}. */
-public final class Additions {{
-
-  /** The release of each operation and option. */
-  public static final Map<String, String> RELEASES =
-      Map.<String, String>ofEntries(
-{entries});
-
-  private Additions() {{}}
-}}
-"""

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Final
 
 from tools.codegen.ir import Api
-from tools.codegen.java_facade import emit_java_facade
-from tools.codegen.java_methods import client_source, emit_java_methods
+from tools.codegen.java_facade import emit_admin, emit_collection_requests
+from tools.codegen.java_methods import client_source, emit_java_calls, emit_java_options
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options
 from tools.codegen.java_twins import emit_java_twin, emit_java_uuids
@@ -21,25 +21,23 @@ __all__ = ["emit_java_client"]
 _FOLDER: Final = "clients/java/src/main/java/dev/themisdb/client"
 # Of a request for a query: what is given beside the options, or holds them.
 _NO_OPTIONS: Final = frozenset({"query", "params", "options", "optimizer"})
-# Written by hand, once: for ThemisClient.
+# The blocking types that are written by hand, and whose async twins are derived.
 _BY_HAND: Final = (
-    *("ClusterCalls", "PointsCalls", "BatchCalls", "ReadCalls", "WriteCalls", "QueryCalls"),
-    *("HandleCalls", "HandleBatchCalls", "TransactionCalls", "TransactionCollectionCalls"),
-    *("DocumentCalls", "TypedCalls", "TypedTransactionCalls"),
+    *("ThemisClient", "EntityCalls", "BatchCalls", "QueryCalls"),
+    *("Database", "DatabaseTransaction", "DocumentCollection"),
 )
 
 
 def emit_java_client(api: Api, root: Path) -> dict[str, str]:
     """Return the files by their paths in the tree; `root` is the tree with what is written by hand."""
-    files = {**emit_java_methods(api), "QueryOptions.java": _query_options(api)}
-    calls = {name: (root / _FOLDER / f"{name}.java").read_text(encoding="utf-8") for name in _BY_HAND}
-    files["UuidCalls.java"] = emit_java_uuids("UuidCalls", "WriteCalls", [calls["ReadCalls"], calls["WriteCalls"]])
-    for kind in ("Handle", "Document", "Typed"):
-        name, base = f"{kind}KeyCalls", f"{kind}Calls"
-        files[f"{name}.java"] = emit_java_uuids(name, base, [calls[base]], integers=True)
-    calls |= {name.removesuffix(".java"): text for name, text in files.items() if name.endswith("Calls.java")}
-    files |= {f"Async{name}.java": emit_java_twin(text) for name, text in calls.items()}
-    files |= emit_java_facade(api, root / _FOLDER)
+    by_hand = {f"{name}.java": (root / _FOLDER / f"{name}.java").read_text(encoding="utf-8") for name in _BY_HAND}
+    files = emit_java_calls(api)
+    files["Admin.java"] = emit_admin(api)
+    files["UuidCalls.java"] = emit_java_uuids(by_hand["EntityCalls.java"])
+    files |= {f"Async{name}": emit_java_twin(text) for name, text in (by_hand | files).items()}
+    files |= emit_java_options(api)
+    files["QueryOptions.java"] = _query_options(api)
+    files["core/CollectionRequests.java"] = emit_collection_requests(api)
     return {f"{_FOLDER}/{name}": text for name, text in files.items()}
 
 

@@ -21,47 +21,28 @@ from tools.codegen.java_options import Option, emit_options
 from tools.codegen.java_text import assigned, component_name, constant_name, file_head, javadoc, listed, quoted, running
 from tools.codegen.methods import Argument, Method, Place, read_methods
 
-__all__ = ["JavaMethod", "client_source", "emit_java_methods"]
+__all__ = ["JavaMethod", "client_source", "emit_java_calls", "emit_java_options"]
 
 _CLIENT: Final = "dev.themisdb.client"
 
-
-@dataclass(frozen=True, slots=True)
-class _Group:
-    """A class of methods: those of operations whose path begins like this pattern, and which no group before took."""
-
-    name: str
-    path: str
-    about: str
-
-
-# Each class extends the one before it, and the first one what is written by hand.
-_ROOT: Final = "ClusterCalls"
-_HANDLE_ROOT: Final = "HandleBatchCalls"
-_GROUPS: Final = (
-    _Group("NodeCalls", "/api/admin/nodes", "The client's methods for the nodes of a cluster."),
-    _Group("AdminCalls", "/api/admin/", "The client's methods for shards, replicas and join tokens."),
-    _Group("SchemaChangeCalls", "/namespaces/.*/schema-changes", "The client's methods for schema changes."),
-    _Group(
-        "IndexCalls",
-        "/namespaces/.*/(indexes|schema|fields|queries)",
-        "The client's methods for indexes, schemas and saved queries.",
-    ),
-    _Group("GraphCalls", "/namespaces/.*/graphs", "The client's methods for named graphs."),
-    _Group("CollectionCalls", "/namespaces/.*/collections", "The client's methods for collections."),
-    _Group("NamespaceCalls", "/namespaces(?!.*/downsampling)", "The client's methods for namespaces and sequences."),
-    _Group("LoginCalls", "/access/(login|logout|caller)", "The client's methods for logins."),
-    _Group("FileCalls", "/imports|/query/exports", "The client's methods for files: exports and imports."),
-    _Group("DetachedQueryCalls", "/query/detached", "The client's methods for detached queries."),
-    _Group("JobCalls", "/jobs", "The client's methods for jobs."),
-    _Group("SeriesCalls", "/timeseries|/namespaces/.*/downsampling", "The client's methods for time series."),
-    _Group("QuotaCalls", "/access/(quotas|audit)", "The client's methods for quotas and the audit log."),
-    _Group("TokenCalls", "/access/tokens", "The client's methods for sessions and API tokens."),
-    _Group("AccessCalls", "/access", "The client's methods for users and grants."),
-    _Group("OperationCalls", "/", "The client's remaining generated methods."),
+# The methods that `Admin` lacks, or has under a shorter name.
+_CLIENT_ONLY: Final = re.compile(
+    r"admin_\w+|next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)"
+    r"|log_(in|out)\w*"
 )
+# An interface has no state, so it finds the runner in the classes that may implement it.
+_PRIVATE: Final = """  private Core core() {{
+    return {client}.runner.core;
+  }}
 
-# As 0.1 had them, and programs rely on it: what may be given one after the other instead of as options.
+  private <T> T run(Supplier<Step<T>> flow) {{
+    return {client}.runner.run(flow);
+  }}"""
+_CLIENT_OF_ADMIN: Final = """  private ThemisClient client() {
+    return this instanceof Admin admin ? admin.client : (ThemisClient) this;
+  }"""
+
+# What may be given one after the other instead of as options.
 _OVERLOADS: Final[dict[str, tuple[tuple[str, ...], ...]]] = {
     "adminMetrics": ((), ("node_id",), ("node_id", "span", "nodes")),
     "adminRemoveNode": ((), ("force",)),
@@ -102,37 +83,40 @@ _PLACES: Final[dict[Place, str]] = {"path": "path", "query": "query", "body": "m
 _NAME_PATTERN: Final = "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$"
 
 
-def emit_java_methods(api: Api) -> dict[str, str]:
-    """Return the sources, by their file names."""
+def emit_java_calls(api: Api) -> dict[str, str]:
+    """Return the two interfaces whose default methods are the client's, by their file names."""
+    methods = [JavaMethod(api, method) for method in read_methods(api)]
+
+    def interface(name: str, about: str, permits: str, private: list[str]) -> str:
+        head = f"{javadoc(about)}\npublic sealed interface {name} permits {permits} {{"
+        overloads = [overload for each in methods if each.owner == name for overload in each.overloads()]
+        return client_source(api, "\n\n".join([head, *overloads, *private]) + "\n}")
+
+    return {
+        "AdminCalls.java": interface(
+            "AdminCalls",
+            "The methods that a client shares with a database's `admin()`: catalog, access and jobs.",
+            "Admin, ThemisClient",
+            [_PRIVATE.format(client="client()"), _CLIENT_OF_ADMIN],
+        ),
+        "OperationCalls.java": interface(
+            "OperationCalls",
+            "The client's methods for searches, graphs, time series, logins and the cluster.",
+            "ThemisClient",
+            [_PRIVATE.format(client="((ThemisClient) this)")],
+        ),
+    }
+
+
+def emit_java_options(api: Api) -> dict[str, str]:
+    """Return the classes of the methods' optional arguments, by their file names."""
     methods = [JavaMethod(api, method) for method in read_methods(api)]
     files: dict[str, str] = {}
-    below = _ROOT
-    for group in _GROUPS:
-        mine = [each for each in methods if _group(each.operation) is group]
-        files[f"{group.name}.java"] = _calls(api, group.name, below, group.about, mine)
-        below = group.name
-    handles = [JavaMethod(api, each.method, of_handle=True) for each in methods if each.method.collection is not None]
-    below = _HANDLE_ROOT
-    for group in _GROUPS:
-        if of_group := [each for each in handles if _group(each.operation) is group]:
-            name = f"Handle{group.name}"
-            files[f"{name}.java"] = _calls(api, name, below, group.about.replace("client", "handle"), of_group)
-            below = name
     for name in {each.options_name: None for each in methods if each.options}:
         users = [each for each in methods if each.options and each.options_name == name]
         text = emit_options(name, users[0].options, [each.name for each in users])
         files[f"{name}.java"] = client_source(api, text)
     return files
-
-
-def _calls(api: Api, name: str, below: str, about: str, methods: Sequence[JavaMethod]) -> str:
-    overloads = "\n\n".join(overload for each in methods for overload in each.overloads())
-    head = f"{javadoc(about)}\nabstract class {name} extends {below} {{\n\n  {name}() {{}}"
-    return client_source(api, f"{head}\n\n{overloads}\n}}")
-
-
-def _group(operation: Operation) -> _Group:
-    return next(group for group in _GROUPS if re.match(group.path, operation.path))
 
 
 @dataclass(frozen=True)
@@ -142,7 +126,7 @@ class JavaMethod:
     api: Api
     method: Method
     of_handle: bool = False
-    """Whether it is a handle's, which gives the collection and the namespace itself."""
+    """Whether it builds a request for a `DocumentCollection`, which gives the collection itself."""
 
     @property
     def operation(self) -> Operation:
@@ -152,9 +136,12 @@ class JavaMethod:
     @cached_property
     def name(self) -> str:
         """Its name in Java."""
-        return component_name(
-            self.method.handle_name if self.of_handle else self.method.name, self.operation.operation_id
-        )
+        return component_name(self.method.name, self.operation.operation_id)
+
+    @property
+    def owner(self) -> str:
+        """The interface that has it."""
+        return _owner(self.method.name)
 
     # What it takes
 
@@ -263,19 +250,17 @@ class JavaMethod:
         *_, form = self._forms()
         parameters = ["String collection", *(each.parameter for each in form)]
         head = listed(f"static RequestBuilder {self.name}(", parameters, ") {", "  ")
-        lines, _ = self._request(form, f"{self._call_options}.DEFAULT", "collection")
+        lines, _ = self._request(form, f"{self._call_options}.DEFAULT")
         return "\n".join([head, *lines, "    return request;", "  }"])
 
-    def _request(self, form: Sequence[Option], options: str, collection: str) -> tuple[list[str], list[str]]:
+    def _request(self, form: Sequence[Option], options: str) -> tuple[list[str], list[str]]:
         """The statements that build the request, and the arguments of its wrapper."""
         constant = constant_name(self.operation.operation_id, "operationId")
         lines = [assigned("var request", f"new RequestBuilder(Operation.{constant}, {options})", "    ")]
         switches = []
         for argument in self.method.arguments:
             option = self._option(argument)
-            value = collection if self._is_own(argument) else option.sent(None if option in form else self._holder)
-            if argument.derived:
-                value = f"Provisioning.{component_name(argument.derived[0], self.name)}({value}, {argument.derived[1]})"
+            value = "collection" if self._is_own(argument) else option.sent(None if option in form else self._holder)
             if argument.place == "client" or argument is self.method.collection:
                 switches.append(value)
             if argument.place != "client":
@@ -293,7 +278,7 @@ class JavaMethod:
         return lines, switches
 
     def _asking(self, form: Sequence[Option]) -> str:
-        lines, switches = self._request(form, "options.within(namespace())" if self.of_handle else "options", "name()")
+        lines, switches = self._request(form, "options")
         about = self._about(form, last=True, whole=True)
         body = "\n".join([*lines, self._answering(switches)])
         return f"{about}\n{self._head(form, last=True)}\n{body}\n  }}"
@@ -314,7 +299,7 @@ class JavaMethod:
         parameters = [each.parameter for each in form]
         if last:
             parameters.append(f"{self._call_options} options")
-        return listed(f"public {self._result} {self.name}(", parameters, ") {", "  ")
+        return listed(f"default {self._result} {self.name}(", parameters, ") {", "  ")
 
     @property
     def _result(self) -> str:
@@ -349,8 +334,11 @@ class JavaMethod:
         }
 
         def link(word: re.Match[str]) -> str:
-            owner = "ThemisClient" if self.of_handle else ""
-            return f"`{owner}#{component_name(names[word[0]], word[0])}`" if word[0] in names else word[0]
+            if word[0] not in names:
+                return word[0]
+            name = names[word[0]]
+            is_sibling = _owner(name) == self.owner and any(each.sdk_method == name for each in self.api.operations)
+            return f"`{'' if is_sibling else 'ThemisClient'}#{component_name(name, word[0])}`"
 
         return re.sub(r"\b[a-z]+(?:[A-Z][a-z]+)+\b", link, text.strip())
 
@@ -364,6 +352,10 @@ class JavaMethod:
         ]
         if told:
             yield f"Fails with {', '.join(told)}, or an error common to all calls."
+
+
+def _owner(method: str) -> str:
+    return "OperationCalls" if _CLIENT_ONLY.fullmatch(method) else "AdminCalls"
 
 
 def _check(argument: Argument, name: str) -> tuple[str, list[str]]:
@@ -394,7 +386,8 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
         "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
-        "Provisioning": f"{_CLIENT}.core.Provisioning",
+        **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "Provisioning", "Step")},
+        "Supplier": "java.util.function.Supplier",
         "Duration": "java.time.Duration",
         "Collections": "java.util.Collections",
         "LinkedHashMap": "java.util.LinkedHashMap",

@@ -8,7 +8,6 @@ cannot change; documents are Jackson's trees and are not copied.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -23,7 +22,6 @@ from tools.codegen.java_text import (
     listed,
     quoted,
 )
-from tools.codegen.released import ReleasedMembers
 from tools.codegen.source import SpecError
 
 __all__ = ["emit_java_models", "type_text"]
@@ -46,6 +44,8 @@ _IMPORTS: Final = {
 }
 # Records that are made for people to read, and the member with their text.
 _TEXTS: Final = {"QueryPlan": "text"}
+# Values that the server accepts only for deployed clients of release 0.7.
+_WIRE_ONLY: Final = {("ArrayMatching", "checked")}
 _PRIMITIVES: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
 
 _INSTANT_READER: Final = """
@@ -70,8 +70,8 @@ public final class InstantReader extends JsonDeserializer<Instant> {
 """
 
 
-def emit_java_models(api: Api, released: ReleasedMembers | None = None) -> dict[str, str]:
-    """Return the sources by file name. A record keeps a constructor for the members that it had in each release."""
+def emit_java_models(api: Api) -> dict[str, str]:
+    """Return the sources by file name."""
     emitter = _Emitter({alias.name: alias for alias in api.aliases})
     check_type_names([*(alias.name for alias in api.aliases), *(struct.name for struct in api.structs)])
     files = {"package-info.java": _package_info(), "InstantReader.java": _instant_reader()}
@@ -79,7 +79,7 @@ def emit_java_models(api: Api, released: ReleasedMembers | None = None) -> dict[
         if isinstance(alias.type, Scalar):
             files[f"{alias.name}.java"] = _enumeration(alias)
     for struct in api.structs:
-        files[f"{struct.name}.java"] = emitter.record(struct, (released or {}).get(struct.name, ()))
+        files[f"{struct.name}.java"] = emitter.record(struct)
     return files
 
 
@@ -121,7 +121,9 @@ def _enumeration(alias: Alias) -> str:
     if not values:
         raise SpecError(f"{alias.name}: a named scalar must be an enumeration to be a type in Java")
     constants = ",\n\n".join(
-        f"  /** {{@code {value}}}. */\n  {constant_name(value, alias.name)}({quoted(value)})" for value in values
+        f"  /** {{@code {value}}}. */\n  {constant_name(value, alias.name)}({quoted(value)})"
+        for value in values
+        if (alias.name, value) not in _WIRE_ONLY
     )
     head = file_head([f"{_ANNOTATIONS}.JsonCreator", f"{_ANNOTATIONS}.JsonValue"])
     return f"""{head}
@@ -170,7 +172,7 @@ public enum {alias.name} {{
 class _Emitter:
     aliases: dict[str, Alias]
 
-    def record(self, struct: Struct, released: Sequence[frozenset[str]]) -> str:
+    def record(self, struct: Struct) -> str:
         components = [self.component(field, struct) for field in struct.fields]
         tags = [(f"@param {component_name(field.name, struct.name)}", self.about(field)) for field in struct.fields]
         lines = [javadoc(struct.description, tags=tags)]
@@ -178,9 +180,7 @@ class _Emitter:
             lines.append("@JsonIgnoreProperties(ignoreUnknown = true)")
         if any(not field.required for field in struct.fields):
             lines.append("@JsonInclude(JsonInclude.Include.NON_NULL)")
-        current = {field.name for field in struct.fields}
-        constructors = [self.constructor(struct, known) for known in released if known != current]
-        members = [self.checked(struct, tags), *constructors, self.shown(struct)]
+        members = [self.checked(struct, tags), self.shown(struct)]
         if any(members):
             lines.append(listed(f"public record {struct.name}(", components, ") {", ""))
             lines += ["\n\n".join("\n".join(member) for member in members if member), "}"]
@@ -197,22 +197,6 @@ class _Emitter:
             return []
         about = javadoc("Validates required fields and copies lists.", "  ", tags=tags)
         return [about, f"  public {struct.name} {{", *(f"    {check}" for check in checks), "  }"]
-
-    def constructor(self, struct: Struct, known: frozenset[str]) -> list[str]:
-        """Return a constructor that takes only some members."""
-        fields = [field for field in struct.fields if field.name in known]
-        if len(fields) != len(known):
-            raise SpecError(f"{struct.name}: a member that was released is gone")
-        names = [component_name(field.name, struct.name) for field in fields]
-        tags = [(f"@param {name}", self.about(field)) for name, field in zip(names, fields, strict=True)]
-        taken = [re.sub(r"@(?!Nullable)\w+(\([^)]*\))? ", "", self.component(field, struct)) for field in fields]
-        passed = [name if field in fields else "null" for field in struct.fields for name in [self.local(field.name)]]
-        return [
-            javadoc("Creates an instance without the fields added in later releases.", "  ", tags=tags),
-            listed(f"public {struct.name}(", taken, ") {", "  "),
-            listed("this(", passed, ");", "    "),
-            "  }",
-        ]
 
     def shown(self, struct: Struct) -> list[str]:
         """Return a `toString` that is the record's text for people, or that keeps secrets to itself; none else."""

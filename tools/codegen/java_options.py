@@ -14,7 +14,7 @@ from tools.codegen.java_text import component_name, javadoc
 __all__ = ["Option", "emit_options"]
 
 _BOXED: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
-# As 0.1 had it, and programs rely on it: a number, and no Duration.
+# A number, and no Duration.
 _NUMBERS: Final = {"cache_max_age_s": "cacheMaxAgeSeconds"}
 # Every object has a method of that name.
 _RENAMED: Final = {"wait": "waitUntilReady"}
@@ -39,7 +39,8 @@ _COPIES: Final = {
                           key.references(),
                           key.referencedFields(),
                           OnDelete.of(key.onDelete()),
-                          key.name()))
+                          key.name(),
+                          null))
               .toList();
     }""",
     ),
@@ -209,7 +210,7 @@ def _setter(option: Option) -> str:
         option.description, "    ", tags=[(f"@param {option.name}", "the value"), ("@return", "this builder")]
     )
     value = f"List.copyOf({option.name})" if option.type.startswith("List<") else option.name
-    # Map.copyOf refuses the nulls of a filter. Since 0.6, `tags` takes null for none.
+    # Map.copyOf refuses the nulls of a filter. `tags` takes null for none.
     if option.type.startswith("Map<") and option.name != "tags":
         value = f"Collections.unmodifiableMap(new LinkedHashMap<>({option.name}))"
     return f"""{about}

@@ -7,11 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from tools.codegen.additions import (
-    emit_java_additions,
-    emit_python_additions,
-    find_additions,
-)
+from tools.codegen.additions import emit_python_additions, find_additions
 from tools.codegen.bundle import bundle
 from tools.codegen.docs_errors import emit_errors_page
 from tools.codegen.docs_http import emit_http_page
@@ -30,7 +26,7 @@ from tools.codegen.python_operations import emit_operations, emit_requests
 from tools.codegen.python_shared import SHARED, copy_for_server
 from tools.codegen.python_text import docstring, format_python
 from tools.codegen.python_twins import emit_twin
-from tools.codegen.released import released_documents, released_members
+from tools.codegen.released import released_documents
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
@@ -112,14 +108,13 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_TYPESCRIPT}/errors.ts"] = emit_typescript_errors(api)
     files[f"{_TYPESCRIPT}/shapes.ts"] = emit_typescript_shapes(api)
     files[f"{_TYPESCRIPT}/methods.ts"] = emit_typescript_methods(api)
-    for name, text in emit_java_models(api, released_members(SPEC / "released")).items():
+    for name, text in emit_java_models(api).items():
         files[f"{_JAVA}/{name}"] = text
     files[f"{_JAVA}/Operation.java"] = emit_java_operations(api)
     files[f"{_JAVA}/ErrorCode.java"] = emit_java_errors(api)
     files |= emit_java_client(api, ROOT)
     additions = find_additions(released_documents(SPEC / "released"), spec.document)
     files[f"{_PYTHON_SDK}/_generated/additions.py"] = emit_python_additions(additions)
-    files[f"{_JAVA}/Additions.java"] = emit_java_additions(additions)
     files["docs/reference/errors.md"] = emit_errors_page(api)
     files["docs/reference/http-api.md"] = emit_http_page(api)
     return files

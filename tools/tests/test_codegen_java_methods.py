@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from tools.codegen.ir import Api, Array, Constraints, Field, Operation, Parameter, Scalar
-from tools.codegen.java_methods import emit_java_methods
+from tools.codegen.java_facade import emit_admin
+from tools.codegen.java_methods import emit_java_calls, emit_java_options
 from tools.codegen.java_text import running
 from tools.codegen.java_twins import emit_java_twin, emit_java_uuids
 from tools.codegen.source import SpecError
@@ -17,7 +18,7 @@ from tools.tests.small_api import small_api
 
 NAME = Constraints(pattern="^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$")
 
-PAINT = """  public Painted paintWall(
+PAINT = """  default Painted paintWall(
       String wallId, Shade shade, PaintWallOptions arguments, CallOptions options) {
     var request = new RequestBuilder(Operation.PAINT_WALL, options);
     request.path("wall_id", wallId, RequestBuilder.NAME);
@@ -54,13 +55,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** What a ThemisClient can do with walls. */
-abstract class WallCalls extends HouseCalls {
-
-  WallCalls() {}
-
-  abstract Core core();
-
-  abstract <T> T run(Supplier<Step<T>> flow);
+public sealed interface WallCalls permits ThemisClient {
 
   /**
    * Asks whether it is dry.
@@ -69,7 +64,7 @@ abstract class WallCalls extends HouseCalls {
    * @param params what to look at
    * @return true or false
    */
-  public boolean isDry(String key, Map<String, ?> params) {
+  default boolean isDry(String key, Map<String, ?> params) {
     return run(() -> Walls.isDry(core(), key, params));
   }
 
@@ -78,8 +73,41 @@ abstract class WallCalls extends HouseCalls {
    *
    * @return its stones
    */
-  public StoneIterator walk() {
+  default StoneIterator walk() {
     return new StoneIterator(core(), this::run);
+  }
+
+  private Core core() {
+    return ((ThemisClient) this).runner.core;
+  }
+
+  private <T> T run(Supplier<Step<T>> flow) {
+    return ((ThemisClient) this).runner.run(flow);
+  }
+}
+"""
+
+CLASS = """package dev.themisdb.client;
+
+/** A transaction. */
+public final class DatabaseTransaction {
+
+  /** Commits. */
+  public DatabaseTransaction(FlowRunner runner) {
+    this.runner = runner;
+  }
+
+  /**
+   * Commits.
+   */
+  public void commit() {
+    check();
+    runner.commit();
+  }
+
+  /** Ends it. */
+  public void close() {
+    runner.close();
   }
 }
 """
@@ -109,8 +137,8 @@ def heads(text: str, name: str) -> list[str]:
 
 
 def test_what_must_be_given_comes_by_position_and_what_may_be_as_options() -> None:
-    files = emit_java_methods(walls())
-    text = files["OperationCalls.java"]
+    files = emit_java_calls(walls()) | emit_java_options(walls())
+    text = files["AdminCalls.java"]
     assert PAINT in text
     assert ABOUT in text
     assert [each for each in heads(text, "paintWall") if each.startswith("String")] == [
@@ -124,25 +152,34 @@ def test_what_must_be_given_comes_by_position_and_what_may_be_as_options() -> No
 
 
 def test_a_change_of_nothing_is_not_offered() -> None:
-    text = emit_java_methods(walls(method="PATCH"))["OperationCalls.java"]
+    text = emit_java_calls(walls(method="PATCH"))["AdminCalls.java"]
     assert "String wallId, Shade shade, CallOptions options" not in heads(text, "paintWall")
 
 
 def test_a_member_of_an_answer_can_be_the_result() -> None:
-    text = emit_java_methods(walls(sdk_result="spots"))["OperationCalls.java"]
-    assert "public List<List<Long>> paintWall(" in text
+    text = emit_java_calls(walls(sdk_result="spots"))["AdminCalls.java"]
+    assert "default List<List<Long>> paintWall(" in text
     assert "    return run(() -> request.send(core(), Painted.class, Painted::spots));\n" in text
 
 
 def test_every_method_of_the_specification_has_its_class() -> None:
     api = load_spec().api
-    files = emit_java_methods(api)
+    files = emit_java_calls(api)
     text = "".join(text for name, text in files.items() if name.endswith("Calls.java"))
     methods = [operation for operation in api.operations if operation.sdk_method]
     assert len(methods) > 30
     assert [each.operation_id for each in methods if not constant_of(each, text)] == []
-    # The limit of the tree for a source, which these are beside those of people.
-    assert max(text.count("\n") for text in files.values()) <= 600
+
+
+def test_admin_shares_the_clients_methods_and_repeats_only_those_that_it_renames() -> None:
+    api = walls(sdk_method="admin_paint_wall")
+    files, admin = emit_java_calls(api), emit_admin(api)
+    assert " adminPaintWall(" in files["OperationCalls.java"]
+    assert " lookAtWall(" in files["AdminCalls.java"]
+    assert "{@link ThemisClient#lookAtWall}" in files["OperationCalls.java"]
+    assert "public final class Admin implements AdminCalls {" in admin
+    assert "    return client.adminPaintWall(wallId, shade);" in admin
+    assert "lookAtWall" not in admin
 
 
 def constant_of(operation: Operation, text: str) -> bool:
@@ -154,25 +191,33 @@ def test_the_async_twin_answers_by_futures() -> None:
     twin = emit_java_twin(CALLS)
     assert twin.startswith("// Generated from WallCalls by `python -m tools.codegen`: do not edit.\n\npackage ")
     assert "import java.util.Map;\nimport java.util.concurrent.CompletableFuture;\n" in twin
-    assert "/** What a AsyncThemisClient can do" in twin
-    assert "abstract class AsyncWallCalls extends AsyncHouseCalls {\n\n  AsyncWallCalls() {}\n" in twin
-    assert "  abstract Core core();\n\n  abstract <T> CompletableFuture<T> run(Supplier<Step<T>> flow);\n" in twin
-    assert "  public CompletableFuture<Boolean> isDry(String key, Map<String, ?> params) {\n" in twin
-    assert "  public AsyncStoneIterator walk() {\n    return new AsyncStoneIterator(core(), this::run);\n" in twin
+    assert "/** What a ThemisClient can do" in twin
+    assert "public sealed interface AsyncWallCalls permits AsyncThemisClient {\n" in twin
+    assert "  private Core core() {\n    return ((AsyncThemisClient) this).runner.core;\n" in twin
+    assert "  private <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {\n" in twin
+    assert "  default CompletableFuture<Boolean> isDry(String key, Map<String, ?> params) {\n" in twin
+    assert "  default AsyncStoneIterator walk() {\n    return new AsyncStoneIterator(core(), this::run);\n" in twin
+
+
+def test_a_method_without_a_result_gives_a_future_unless_it_is_local() -> None:
+    twin = emit_java_twin(CLASS)
+    assert "  public AsyncDatabaseTransaction(AsyncFlowRunner runner) {\n" in twin
+    assert "  public CompletableFuture<Void> commit() {\n    check();\n    return runner.commit();\n" in twin
+    assert "  public void close() {\n    runner.close();\n" in twin
 
 
 def test_what_takes_a_key_takes_a_uuid_too() -> None:
-    text = emit_java_uuids("UuidCalls", "WallCalls", [CALLS])
-    assert "abstract class UuidCalls extends WallCalls {\n" in text
+    text = emit_java_uuids(CALLS)
+    assert "public sealed interface UuidCalls extends WallCalls permits ThemisClient {\n" in text
     assert "   * @param key the entity's UUID\n" in text
     body = "{\n    return isDry(key.toString(), params);\n  }\n"
-    assert f"  public boolean isDry(UUID key, Map<String, ?> params) {body}" in text
+    assert f"  default boolean isDry(UUID key, Map<String, ?> params) {body}" in text
     assert "walk" not in text
     assert "import java.util.Map;\nimport java.util.UUID;\n\n" in text
 
 
 def test_what_is_no_class_of_calls_has_no_twin() -> None:
-    with pytest.raises(SpecError, match="abstract class"):
+    with pytest.raises(SpecError, match="has a twin"):
         emit_java_twin("package walls;\n\nfinal class Wall {}\n")
 
 

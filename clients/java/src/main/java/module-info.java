@@ -13,7 +13,6 @@ module dev.themisdb.client {
   exports dev.themisdb.client;
   exports dev.themisdb.client.errors;
   exports dev.themisdb.client.generated;
-  exports dev.themisdb.client.generated.admin;
   exports dev.themisdb.client.hooks;
   exports dev.themisdb.client.otel;
   exports dev.themisdb.client.placement;

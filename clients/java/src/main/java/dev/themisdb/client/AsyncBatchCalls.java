@@ -4,18 +4,19 @@ package dev.themisdb.client;
 
 import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.ListingFlows;
 import dev.themisdb.client.core.Pages;
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.Model;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** The client's batch and listing methods. */
-abstract class AsyncBatchCalls extends AsyncPointsCalls {
-
-  AsyncBatchCalls() {}
+/** The client's batches and listings. */
+public sealed interface AsyncBatchCalls permits AsyncThemisClient {
 
   /**
    * Iterates over a collection, one page at a time. Entities that exist throughout are returned
@@ -24,7 +25,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param collection the collection
    * @return all entities of the collection in UUID order
    */
-  public AsyncEntityIterator iterate(String collection) {
+  default AsyncEntityIterator iterate(String collection) {
     return iterate(collection, ListOptions.DEFAULT);
   }
 
@@ -36,7 +37,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return all entities of the collection in UUID order
    */
-  public AsyncEntityIterator iterate(String collection, ListOptions options) {
+  default AsyncEntityIterator iterate(String collection, ListOptions options) {
     ListingFlows.check(core(), options);
     Pages pages = new Pages(options.cursor());
     return new AsyncEntityIterator(
@@ -51,7 +52,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param keys names and UUIDs, as strings or as {@code UUID}s
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGet(
+  default CompletableFuture<BatchGetResult> batchGet(
       String model, String collection, Collection<?> keys) {
     return batchGet(model, collection, keys, ReadOptions.DEFAULT);
   }
@@ -65,7 +66,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGet(
+  default CompletableFuture<BatchGetResult> batchGet(
       String model, String collection, Collection<?> keys, ReadOptions options) {
     List<CharSequence> names = BatchAddressing.keys(keys);
     return run(
@@ -80,7 +81,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param keys names and UUIDs, as strings or as {@code UUID}s
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGet(
+  default CompletableFuture<BatchGetResult> batchGet(
       Model model, String collection, Collection<?> keys) {
     return batchGet(model.wire(), collection, keys, ReadOptions.DEFAULT);
   }
@@ -94,7 +95,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGet(
+  default CompletableFuture<BatchGetResult> batchGet(
       Model model, String collection, Collection<?> keys, ReadOptions options) {
     return batchGet(model.wire(), collection, keys, options);
   }
@@ -106,7 +107,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param urns the URNs, or their strings; or {@code collection/key}
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGetByUrn(Collection<? extends CharSequence> urns) {
+  default CompletableFuture<BatchGetResult> batchGetByUrn(Collection<? extends CharSequence> urns) {
     return batchGetByUrn(urns, ReadOptions.DEFAULT);
   }
 
@@ -118,7 +119,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public CompletableFuture<BatchGetResult> batchGetByUrn(
+  default CompletableFuture<BatchGetResult> batchGetByUrn(
       Collection<? extends CharSequence> urns, ReadOptions options) {
     List<CharSequence> names = List.copyOf(urns);
     return run(() -> BatchFlows.get(core(), BatchAddressing.BY_ADDRESS, names, options));
@@ -132,7 +133,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries keys with their documents and conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       String model, String collection, Collection<PutEntry> entries) {
     return batchPut(model, collection, entries, CallOptions.DEFAULT);
   }
@@ -146,7 +147,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       String model, String collection, Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
     return run(
@@ -161,7 +162,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries keys with their documents and conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       Model model, String collection, Collection<PutEntry> entries) {
     return batchPut(model.wire(), collection, entries, CallOptions.DEFAULT);
   }
@@ -175,7 +176,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       Model model, String collection, Collection<PutEntry> entries, CallOptions options) {
     return batchPut(model.wire(), collection, entries, options);
   }
@@ -187,7 +188,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries URNs with their documents and conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(Collection<PutEntry> entries) {
+  default CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(Collection<PutEntry> entries) {
     return batchPutByUrn(entries, CallOptions.DEFAULT);
   }
 
@@ -199,7 +200,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(
+  default CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(
       Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
     return run(() -> BatchFlows.put(core(), BatchAddressing.BY_ADDRESS, items, options));
@@ -213,7 +214,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param documents documents by key: a name or a UUID, as a string or {@code UUID}
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       String model, String collection, Map<?, ?> documents) {
     return batchPut(model, collection, BatchEntries.of(documents));
   }
@@ -226,7 +227,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param documents documents by key: a name or a UUID, as a string or {@code UUID}
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPut(
+  default CompletableFuture<BatchResult<WriteResult>> batchPut(
       Model model, String collection, Map<?, ?> documents) {
     return batchPut(model, collection, BatchEntries.of(documents));
   }
@@ -238,7 +239,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param documents documents by URN
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(
+  default CompletableFuture<BatchResult<WriteResult>> batchPutByUrn(
       Map<? extends CharSequence, ?> documents) {
     return batchPutByUrn(BatchEntries.of(documents));
   }
@@ -251,7 +252,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries keys with their conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDelete(
+  default CompletableFuture<BatchResult<WriteResult>> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries) {
     return batchDelete(model, collection, entries, CallOptions.DEFAULT);
   }
@@ -265,7 +266,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDelete(
+  default CompletableFuture<BatchResult<WriteResult>> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
     return run(
@@ -280,7 +281,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries keys with their conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDelete(
+  default CompletableFuture<BatchResult<WriteResult>> batchDelete(
       Model model, String collection, Collection<DeleteEntry> entries) {
     return batchDelete(model.wire(), collection, entries, CallOptions.DEFAULT);
   }
@@ -294,7 +295,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDelete(
+  default CompletableFuture<BatchResult<WriteResult>> batchDelete(
       Model model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     return batchDelete(model.wire(), collection, entries, options);
   }
@@ -306,7 +307,7 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param entries URNs with their conditions
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDeleteByUrn(
+  default CompletableFuture<BatchResult<WriteResult>> batchDeleteByUrn(
       Collection<DeleteEntry> entries) {
     return batchDeleteByUrn(entries, CallOptions.DEFAULT);
   }
@@ -319,9 +320,17 @@ abstract class AsyncBatchCalls extends AsyncPointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public CompletableFuture<BatchResult<WriteResult>> batchDeleteByUrn(
+  default CompletableFuture<BatchResult<WriteResult>> batchDeleteByUrn(
       Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
     return run(() -> BatchFlows.delete(core(), BatchAddressing.BY_ADDRESS, items, options));
+  }
+
+  private Core core() {
+    return ((AsyncThemisClient) this).runner.core;
+  }
+
+  private <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
+    return ((AsyncThemisClient) this).runner.run(flow);
   }
 }

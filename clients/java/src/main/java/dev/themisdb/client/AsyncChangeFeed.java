@@ -15,11 +15,11 @@ import java.util.function.Predicate;
  */
 public final class AsyncChangeFeed implements AutoCloseable {
 
-  private final AsyncThemisClient client;
+  private final AsyncFlowRunner runner;
   private final ChangeReader reader;
 
-  AsyncChangeFeed(AsyncThemisClient client, ChangeReader reader) {
-    this.client = client;
+  AsyncChangeFeed(AsyncFlowRunner runner, ChangeReader reader) {
+    this.runner = runner;
     this.reader = reader;
   }
 
@@ -42,7 +42,7 @@ public final class AsyncChangeFeed implements AutoCloseable {
   public CompletableFuture<AsyncChangeFeed> open() {
     return reader.isOpen()
         ? CompletableFuture.completedFuture(this)
-        : client.run(() -> reader.fetch().map(unused -> this));
+        : runner.run(() -> reader.fetch().map(unused -> this));
   }
 
   /**
@@ -119,7 +119,7 @@ public final class AsyncChangeFeed implements AutoCloseable {
       result.complete(atEnd);
       return;
     }
-    CompletableFuture<Boolean> fetch = client.run(reader::fetch);
+    CompletableFuture<Boolean> fetch = runner.run(reader::fetch);
     reader.track(fetch);
     if (result.isDone()) {
       fetch.cancel(true);

@@ -3,13 +3,9 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.themisdb.client.core.ClassReference;
-import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.generated.QueryPlan;
-import dev.themisdb.client.generated.admin.AsyncAdmin;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,12 +17,10 @@ import java.util.function.Function;
 public final class AsyncDatabase implements AutoCloseable {
 
   private final AsyncThemisClient client;
-  private final AsyncFlowRunner runner;
   private final Runnable onClose;
 
   AsyncDatabase(AsyncThemisClient client, Runnable onClose) {
     this.client = client;
-    this.runner = new AsyncFlowRunner(client);
     this.onClose = onClose;
   }
 
@@ -46,7 +40,7 @@ public final class AsyncDatabase implements AutoCloseable {
    * @return the collection
    */
   public AsyncDocumentCollection<Map<String, Object>> collection(String name) {
-    return collection(name, new TypeReference<Map<String, Object>>() {});
+    return client.collection(name);
   }
 
   /**
@@ -58,7 +52,7 @@ public final class AsyncDatabase implements AutoCloseable {
    * @return the collection
    */
   public <T> AsyncDocumentCollection<T> collection(String name, Class<T> type) {
-    return collection(name, ClassReference.ofDocument(type));
+    return client.collection(name, type);
   }
 
   /**
@@ -70,8 +64,7 @@ public final class AsyncDatabase implements AutoCloseable {
    * @return the collection
    */
   public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(client.core(), name, type);
-    return new AsyncDocumentCollection<>(flows, runner);
+    return client.collection(name, type);
   }
 
   /**
@@ -197,9 +190,7 @@ public final class AsyncDatabase implements AutoCloseable {
   public <T> CompletableFuture<T> transaction(
       Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    CascadeTiming cascades =
-        Objects.requireNonNullElse(options.cascades(), CascadeTiming.IMMEDIATE);
-    return runner.transaction(function, options.withCascades(cascades));
+    return client.runTransaction(function, options);
   }
 
   /**
@@ -252,7 +243,8 @@ public final class AsyncDatabase implements AutoCloseable {
    * @return the view
    */
   public AsyncDatabase withOptions(ConnectOptions options) {
-    return new AsyncDatabase(client.view(options.viewDefaults()), () -> {});
+    var view = new AsyncThemisClient(client.runner.view(options.viewDefaults()));
+    return new AsyncDatabase(view, () -> {});
   }
 
   /**
@@ -285,7 +277,7 @@ public final class AsyncDatabase implements AutoCloseable {
   /**
    * Returns the client underneath, for conditional batches and URNs.
    *
-   * @return a client with the same connections and value encoding
+   * @return a client with the same connections
    */
   public AsyncThemisClient client() {
     return client;

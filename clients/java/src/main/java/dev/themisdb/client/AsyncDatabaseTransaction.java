@@ -9,8 +9,14 @@ import dev.themisdb.client.core.TransactionAttempt;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** One attempt at a transaction. Its writes take effect together, and its reads see them. */
-public final class AsyncDatabaseTransaction {
+/**
+ * One attempt at a serializable transaction. Its writes take effect together, and its reads see
+ * them.
+ *
+ * <p>Asynchronous calls may run concurrently, but all must have completed before the commit. One
+ * that fails aborts the transaction, unless the application waits for it or handles its error.
+ */
+public final class AsyncDatabaseTransaction implements AutoCloseable {
 
   private final TransactionAttempt attempt;
   private final AsyncFlowRunner runner;
@@ -51,7 +57,7 @@ public final class AsyncDatabaseTransaction {
    * @return the collection
    */
   public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(runner.client().core(), name, type);
+    var flows = new CollectionFlows<>(runner.core, name, type, null);
     return new AsyncDocumentCollection<>(flows.within(attempt), runner);
   }
 
@@ -90,5 +96,29 @@ public final class AsyncDatabaseTransaction {
   public <T> CompletableFuture<QueryResult<T>> query(
       String text, Map<String, ?> params, RowOptions<T> options) {
     return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+
+  /**
+   * Applies the writes, and ends the transaction whether or not that succeeds. Fails with {@code
+   * TransactionConflictException} if something that it read has changed; then nothing was written.
+   * A transaction's function must not call it.
+   *
+   * @return a future that completes with the call
+   */
+  public CompletableFuture<Void> commit() {
+    attempt.checkUnmanaged("commit");
+    return runner.commit(attempt);
+  }
+
+  /** Discards the writes, and ends the transaction. A transaction's function must not call it. */
+  public void rollback() {
+    attempt.checkUnmanaged("rollback");
+    runner.rollback(attempt);
+  }
+
+  /** Rolls back, unless the transaction has ended. */
+  @Override
+  public void close() {
+    runner.rollback(attempt);
   }
 }

@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.core.StandaloneFlows;
 import dev.themisdb.client.generated.GraphPath;
@@ -84,6 +85,29 @@ public final class AsyncDocumentCollection<T> {
    */
   public CompletableFuture<List<Optional<T>>> getMany(Collection<?> keys, ReadOptions options) {
     return runner.run(() -> flows.getMany(keys, options));
+  }
+
+  /**
+   * Reads a stored document with its version.
+   *
+   * @param key a string, a UUID or an integer
+   * @return the entity, or empty if it is missing
+   */
+  public CompletableFuture<Optional<Entity>> getEntity(Object key) {
+    return runner.run(() -> flows.standalone("getEntity").getEntity(key));
+  }
+
+  /**
+   * Reads a stored document with its version, unless that version is among those given.
+   *
+   * @param key a string, a UUID or an integer
+   * @param versions the versions that the caller already has
+   * @return changed, not modified, or missing
+   */
+  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+      Object key, VersionMatch versions) {
+    return runner.run(
+        () -> flows.standalone("getEntityIfNoneMatch").getEntityIfNoneMatch(key, versions));
   }
 
   /**
@@ -303,7 +327,7 @@ public final class AsyncDocumentCollection<T> {
    * @return their number
    */
   public CompletableFuture<Long> count(Map<String, ?> filter) {
-    return runner.run(() -> flows.documents().count(filter, ReadOptions.DEFAULT));
+    return runner.run(() -> flows.documents().count(filter));
   }
 
   /**
@@ -388,7 +412,8 @@ public final class AsyncDocumentCollection<T> {
   public AsyncDocumentFeed<T> changes(ChangeFeedOptions options) {
     StandaloneFlows<T> standalone = flows.standalone("changes");
     ChangeFeedOptions stored = options.withFilter(standalone.feedFilter(options));
-    return new AsyncDocumentFeed<>(runner.client().changes(name(), stored), standalone::decode);
+    var reader = new ChangeReader(runner.core, List.of(name()), stored);
+    return new AsyncDocumentFeed<>(new AsyncChangeFeed(runner, reader), standalone::decode);
   }
 
   /**

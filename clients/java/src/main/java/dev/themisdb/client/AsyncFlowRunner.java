@@ -1,30 +1,116 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.AsyncDriver;
+import dev.themisdb.client.core.CallDefaults;
+import dev.themisdb.client.core.Core;
+import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.Step;
+import dev.themisdb.client.core.TransactionAttempt;
+import dev.themisdb.client.transport.Transport;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the flows of an {@link AsyncDatabase}. An open transaction watches them for failures. */
-record AsyncFlowRunner(AsyncThemisClient client, @Nullable AsyncTransaction open) {
+/** Runs the flows of a core as futures. Every asynchronous class of the API stands on it. */
+final class AsyncFlowRunner {
 
-  AsyncFlowRunner(AsyncThemisClient client) {
-    this(client, null);
+  final Core core;
+  private final AsyncDriver driver;
+  private final Set<CompletableFuture<?>> started;
+
+  /** In a transaction, its calls: one that fails unobserved aborts the commit. */
+  private final @Nullable Queue<WatchedFuture<?>> watched;
+
+  AsyncFlowRunner(Options options, Transport transport) {
+    this.core = new Core(options);
+    this.driver = new AsyncDriver(core, transport);
+    this.started = ConcurrentHashMap.newKeySet();
+    this.watched = null;
+  }
+
+  private AsyncFlowRunner(
+      AsyncFlowRunner shared, Core core, @Nullable Queue<WatchedFuture<?>> watched) {
+    this.core = core;
+    this.driver = shared.driver;
+    this.started = shared.started;
+    this.watched = watched;
+  }
+
+  /** Returns a runner with other defaults on the same connections. */
+  AsyncFlowRunner view(CallDefaults defaults) {
+    return new AsyncFlowRunner(this, new Core(core, defaults), null);
   }
 
   <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
-    return open == null ? client.run(flow) : open.run(flow);
+    if (watched == null) {
+      return start(flow);
+    }
+    WatchedFuture<T> call = WatchedFuture.of(start(flow));
+    watched.add(call);
+    return call;
+  }
+
+  AsyncDatabaseTransaction begin(TransactionAttempt attempt) {
+    return new AsyncDatabaseTransaction(attempt, watching());
+  }
+
+  /** Returns the runner for one attempt at a transaction. */
+  AsyncFlowRunner watching() {
+    return new AsyncFlowRunner(this, core, new ConcurrentLinkedQueue<>());
+  }
+
+  /** Commits, unless a call has failed unobserved. */
+  Step<Boolean> commitFlow(TransactionAttempt attempt) {
+    Queue<WatchedFuture<?>> calls = Objects.requireNonNull(watched);
+    return attempt.commit(() -> calls.forEach(WatchedFuture::throwIfUnobserved));
+  }
+
+  CompletableFuture<Void> commit(TransactionAttempt attempt) {
+    return start(() -> commitFlow(attempt).withoutValue());
+  }
+
+  void rollback(TransactionAttempt attempt) {
+    attempt.end();
+    var unused = start(attempt::release);
   }
 
   <T> CompletableFuture<T> transaction(
       Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    return client.runTransaction(
-        tx ->
-            function.apply(
-                new AsyncDatabaseTransaction(tx.attempt, new AsyncFlowRunner(client, tx))),
-        options);
+    return track(new AsyncTransactionRun<>(this, function, options).begin());
+  }
+
+  private <T> CompletableFuture<T> start(Supplier<Step<T>> flow) {
+    return track(driver.run(flow));
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
+    started.add(call);
+    var unused = call.whenComplete((value, error) -> started.remove(call));
+    return call;
+  }
+
+  /**
+   * Ends the feeds, and waits up to the timeout for the other calls, which report their own errors.
+   */
+  void awaitStartedCalls() {
+    core.closeFeeds();
+    CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+        .handle((nothing, error) -> true)
+        .completeOnTimeout(false, core.options().timeout().toNanos(), TimeUnit.NANOSECONDS)
+        .join();
+  }
+
+  void close() {
+    driver.close();
   }
 }

@@ -5,16 +5,17 @@ package dev.themisdb.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.QueryFlows;
 import dev.themisdb.client.core.Rows;
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.QueryPlan;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The client's AQL methods. */
-abstract class AsyncQueryCalls extends AsyncUuidCalls {
-
-  AsyncQueryCalls() {}
+public sealed interface AsyncQueryCalls permits AsyncThemisClient {
 
   /**
    * Runs a query and fetches all of its rows. Fails with {@code QueryException}, whose message
@@ -23,7 +24,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param text the query in AQL
    * @return the rows
    */
-  public CompletableFuture<QueryResult<JsonNode>> query(String text) {
+  default CompletableFuture<QueryResult<JsonNode>> query(String text) {
     return query(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -36,7 +37,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public CompletableFuture<QueryResult<JsonNode>> query(String text, Map<String, ?> params) {
+  default CompletableFuture<QueryResult<JsonNode>> query(String text, Map<String, ?> params) {
     return query(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -50,7 +51,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public CompletableFuture<QueryResult<JsonNode>> query(
+  default CompletableFuture<QueryResult<JsonNode>> query(
       String text, Map<String, ?> params, QueryOptions options) {
     return query(text, JsonNode.class, params, options);
   }
@@ -64,7 +65,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(String text, Class<T> rowType) {
+  default <T> CompletableFuture<QueryResult<T>> query(String text, Class<T> rowType) {
     return query(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -77,7 +78,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(String text, TypeReference<T> rowType) {
+  default <T> CompletableFuture<QueryResult<T>> query(String text, TypeReference<T> rowType) {
     return query(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -92,7 +93,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(
+  default <T> CompletableFuture<QueryResult<T>> query(
       String text, Class<T> rowType, Map<String, ?> params) {
     return query(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -108,7 +109,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(
+  default <T> CompletableFuture<QueryResult<T>> query(
       String text, TypeReference<T> rowType, Map<String, ?> params) {
     return query(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -117,9 +118,8 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * Runs a query and fetches all of its rows as objects. Fails with {@code QueryException}, whose
    * message shows the location of the error.
    *
-   * <p>A query is considered read-only, and retried, if its text (including comments) contains none
-   * of INSERT, UPDATE, REPLACE, REMOVE and UPSERT. Other queries are not retried once they may have
-   * reached a server.
+   * <p>A query that writes is retried with an idempotency key, and applies once. A read whose
+   * cursor is lost runs again.
    *
    * @param <T> the row type
    * @param text the query in AQL
@@ -129,7 +129,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(
+  default <T> CompletableFuture<QueryResult<T>> query(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return query(text, new ClassReference<>(rowType), params, options);
   }
@@ -138,9 +138,8 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * Runs a query and fetches all of its rows as objects. Fails with {@code QueryException}, whose
    * message shows the location of the error.
    *
-   * <p>A query is considered read-only, and retried, if its text (including comments) contains none
-   * of INSERT, UPDATE, REPLACE, REMOVE and UPSERT. Other queries are not retried once they may have
-   * reached a server.
+   * <p>A query that writes is retried with an idempotency key, and applies once. A read whose
+   * cursor is lost runs again.
    *
    * @param <T> the row type
    * @param text the query in AQL
@@ -150,7 +149,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public <T> CompletableFuture<QueryResult<T>> query(
+  default <T> CompletableFuture<QueryResult<T>> query(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.all(core(), text, rowType, params, options));
   }
@@ -162,7 +161,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    *     statements can use
    * @return the rows of the last statement
    */
-  public CompletableFuture<QueryResult<JsonNode>> runScript(String text) {
+  default CompletableFuture<QueryResult<JsonNode>> runScript(String text) {
     return runScript(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -178,7 +177,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public CompletableFuture<QueryResult<JsonNode>> runScript(String text, Map<String, ?> params) {
+  default CompletableFuture<QueryResult<JsonNode>> runScript(String text, Map<String, ?> params) {
     return runScript(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -191,7 +190,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public CompletableFuture<QueryResult<JsonNode>> runScript(
+  default CompletableFuture<QueryResult<JsonNode>> runScript(
       String text, Map<String, ?> params, QueryOptions options) {
     return runScript(text, JsonNode.class, params, options);
   }
@@ -206,7 +205,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public <T> CompletableFuture<QueryResult<T>> runScript(
+  default <T> CompletableFuture<QueryResult<T>> runScript(
       String text, Class<T> rowType, Map<String, ?> params) {
     return runScript(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -222,7 +221,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public <T> CompletableFuture<QueryResult<T>> runScript(
+  default <T> CompletableFuture<QueryResult<T>> runScript(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return runScript(text, new ClassReference<>(rowType), params, options);
   }
@@ -237,7 +236,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public <T> CompletableFuture<QueryResult<T>> runScript(
+  default <T> CompletableFuture<QueryResult<T>> runScript(
       String text, TypeReference<T> rowType, Map<String, ?> params) {
     return runScript(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -257,7 +256,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public <T> CompletableFuture<QueryResult<T>> runScript(
+  default <T> CompletableFuture<QueryResult<T>> runScript(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.script(core(), text, rowType, params, options));
   }
@@ -268,7 +267,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param text the query in AQL
    * @return an iterator that the caller must close
    */
-  public AsyncRowIterator<JsonNode> stream(String text) {
+  default AsyncRowIterator<JsonNode> stream(String text) {
     return stream(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -279,7 +278,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public AsyncRowIterator<JsonNode> stream(String text, Map<String, ?> params) {
+  default AsyncRowIterator<JsonNode> stream(String text, Map<String, ?> params) {
     return stream(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -291,7 +290,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public AsyncRowIterator<JsonNode> stream(
+  default AsyncRowIterator<JsonNode> stream(
       String text, Map<String, ?> params, QueryOptions options) {
     return stream(text, JsonNode.class, params, options);
   }
@@ -304,7 +303,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(String text, Class<T> rowType) {
+  default <T> AsyncRowIterator<T> stream(String text, Class<T> rowType) {
     return stream(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -316,7 +315,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(String text, TypeReference<T> rowType) {
+  default <T> AsyncRowIterator<T> stream(String text, TypeReference<T> rowType) {
     return stream(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -329,7 +328,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(String text, Class<T> rowType, Map<String, ?> params) {
+  default <T> AsyncRowIterator<T> stream(String text, Class<T> rowType, Map<String, ?> params) {
     return stream(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -342,7 +341,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(
+  default <T> AsyncRowIterator<T> stream(
       String text, TypeReference<T> rowType, Map<String, ?> params) {
     return stream(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -357,7 +356,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(
+  default <T> AsyncRowIterator<T> stream(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return stream(text, new ClassReference<>(rowType), params, options);
   }
@@ -372,7 +371,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public <T> AsyncRowIterator<T> stream(
+  default <T> AsyncRowIterator<T> stream(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return new AsyncRowIterator<>(new Rows<>(core(), text, rowType, params, options), this::run);
   }
@@ -383,7 +382,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param text the query in AQL
    * @return the plan, with a human-readable rendering
    */
-  public CompletableFuture<QueryPlan> explain(String text) {
+  default CompletableFuture<QueryPlan> explain(String text) {
     return explain(text, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -394,7 +393,7 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return the plan, with a human-readable rendering
    */
-  public CompletableFuture<QueryPlan> explain(String text, Map<String, ?> params) {
+  default CompletableFuture<QueryPlan> explain(String text, Map<String, ?> params) {
     return explain(text, params, QueryOptions.DEFAULT);
   }
 
@@ -407,8 +406,16 @@ abstract class AsyncQueryCalls extends AsyncUuidCalls {
    * @param options the options of this query
    * @return the plan, with a human-readable rendering
    */
-  public CompletableFuture<QueryPlan> explain(
+  default CompletableFuture<QueryPlan> explain(
       String text, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.explain(core(), text, params, options));
+  }
+
+  private Core core() {
+    return ((AsyncThemisClient) this).runner.core;
+  }
+
+  private <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
+    return ((AsyncThemisClient) this).runner.run(flow);
   }
 }

@@ -1,48 +1,52 @@
+// Generated from ThemisClient by `python -m tools.codegen`: do not edit.
+
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.themisdb.client.core.AsyncDriver;
 import dev.themisdb.client.core.CallDefaults;
 import dev.themisdb.client.core.ChangeReader;
-import dev.themisdb.client.core.CollectionRef;
-import dev.themisdb.client.core.Core;
-import dev.themisdb.client.core.Options;
-import dev.themisdb.client.core.Step;
+import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.ClusterFlows;
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.core.PointsFlows;
 import dev.themisdb.client.core.TransactionAttempt;
-import dev.themisdb.client.generated.Model;
+import dev.themisdb.client.generated.SeriesFound;
+import dev.themisdb.client.generated.Topology;
 import dev.themisdb.client.transport.Endpoint;
-import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * An asynchronous ThemisDB client: every call returns a future.
+ * A thread-safe client with one method for each operation of the API. The calls of {@link
+ * ThemisClient} block, and those of {@link AsyncThemisClient} return futures.
  *
  * <p>Share one client per process and close it when done; it holds the connections, the topology
  * and the retry budget. Each call has a timeout that includes retries, and fails with an exception
- * from {@link dev.themisdb.client.errors}. {@link ThemisClient} is the blocking equivalent.
+ * from {@link dev.themisdb.client.errors}.
  *
  * <p>The client's session guarantees read-your-writes and monotonic reads on any replica, unless
  * disabled with {@link ClientBuilder#sessions}. Use {@link #sessionToken} to pass it to another
  * client.
  *
- * <p>Cancelling or completing a returned future aborts its in-flight requests. Futures complete on
- * the SDK's threads, so run blocking callbacks with the {@code Async} methods of {@link
- * CompletableFuture} and your own executor.
+ * <p>Interrupting a waiting thread aborts its request: the call throws {@link
+ * dev.themisdb.client.errors.CallInterruptedException} with the interrupt flag set. Cancelling or
+ * completing a future aborts its requests too. Futures complete on the SDK's threads, so run
+ * blocking callbacks on your own executor.
  */
-public final class AsyncThemisClient extends AsyncQueryCalls implements AutoCloseable {
+public final class AsyncThemisClient
+    implements AsyncAdminCalls,
+        AsyncBatchCalls,
+        AsyncOperationCalls,
+        AsyncQueryCalls,
+        AsyncUuidCalls,
+        AutoCloseable {
 
-  private final Core core;
-  private final AsyncDriver driver;
-  private final Set<CompletableFuture<?>> started;
+  final AsyncFlowRunner runner;
 
   /**
    * Creates a client.
@@ -96,24 +100,11 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   }
 
   private AsyncThemisClient(ClientBuilder<AsyncThemisClient> builder) {
-    this(builder.options(), builder.resolveTransport());
+    this(new AsyncFlowRunner(builder.options(), builder.resolveTransport()));
   }
 
-  private AsyncThemisClient(Options options, Transport transport) {
-    this.core = new Core(options);
-    this.driver = new AsyncDriver(core, transport);
-    this.started = ConcurrentHashMap.newKeySet();
-  }
-
-  private AsyncThemisClient(AsyncThemisClient shared, CallDefaults defaults) {
-    this.core = new Core(shared.core, defaults);
-    this.driver = shared.driver;
-    this.started = shared.started;
-  }
-
-  /** Returns a client with other defaults on the same connections. */
-  AsyncThemisClient view(CallDefaults defaults) {
-    return new AsyncThemisClient(this, defaults);
+  AsyncThemisClient(AsyncFlowRunner runner) {
+    this.runner = runner;
   }
 
   /**
@@ -131,7 +122,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return their URLs
    */
   public List<String> endpoints() {
-    return core.options().endpoints().stream().map(Endpoint::url).toList();
+    return runner.core.options().endpoints().stream().map(Endpoint::url).toList();
   }
 
   /**
@@ -140,75 +131,84 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return its name
    */
   public String namespace() {
-    return core.options().namespace();
+    return runner.core.options().namespace();
   }
 
   /**
-   * Returns a collection handle without sending a request. The first write creates the collection
-   * if needed.
+   * Returns a collection of maps, without sending a request. The first write creates it.
    *
    * @param name the collection's name
-   * @return a handle that resolves the model itself; a new collection gets the client's default
-   *     model
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @return the collection
    */
-  public AsyncCollectionHandle collection(String name) {
-    return new AsyncCollectionHandle(
-        this, new CollectionRef(defaultModel(), namespace(), name, true));
-  }
-
-  /** The model that a handle assumes until it has resolved the actual one. */
-  String defaultModel() {
-    String model = core.options().model();
-    return model == null ? "document" : model;
+  public AsyncDocumentCollection<Map<String, Object>> collection(String name) {
+    return collection(name, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a typed collection handle.
+   * Returns a collection of maps, with options.
+   *
+   * @param name the collection's name
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
+   */
+  public AsyncDocumentCollection<Map<String, Object>> collection(
+      String name, HandleOptions options) {
+    return collection(name, new TypeReference<Map<String, Object>>() {}, options);
+  }
+
+  /**
+   * Returns a typed collection, without sending a request.
    *
    * @param <T> the document type
-   * @param name the collection name
+   * @param name the collection's name
    * @param type the document type
-   * @return the handle
+   * @return the collection
    */
-  public <T> AsyncTypedCollection<T> collection(String name, Class<T> type) {
-    return collection(name).as(type);
+  public <T> AsyncDocumentCollection<T> collection(String name, Class<T> type) {
+    return collection(name, type, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a collection handle with a generic document type, such as {@code Box<Line>}.
+   * Returns a typed collection, with options.
    *
    * @param <T> the document type
-   * @param name the collection name
+   * @param name the collection's name
    * @param type the document type
-   * @return the handle
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
    */
-  public <T> AsyncTypedCollection<T> collection(String name, TypeReference<T> type) {
-    return collection(name).as(type);
+  public <T> AsyncDocumentCollection<T> collection(
+      String name, Class<T> type, HandleOptions options) {
+    return collection(name, ClassReference.ofDocument(type), options);
   }
 
   /**
-   * Returns a handle for a collection with a known model.
+   * Returns a collection of a generic type, such as {@code Box<Line>}.
    *
-   * @param model the model: relational, document, graph, vector or timeseries
+   * @param <T> the document type
    * @param name the collection's name
-   * @return its handle
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @param type the document type
+   * @return the collection
    */
-  public AsyncCollectionHandle collection(String model, String name) {
-    return new AsyncCollectionHandle(this, new CollectionRef(model, namespace(), name, false));
+  public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
+    return collection(name, type, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a handle for a collection with a known model.
+   * Returns a collection of a generic type, with options.
    *
-   * @param model the model
+   * @param <T> the document type
    * @param name the collection's name
-   * @return its handle
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @param type the document type
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
    */
-  public AsyncCollectionHandle collection(Model model, String name) {
-    return collection(model.wire(), name);
+  public <T> AsyncDocumentCollection<T> collection(
+      String name, TypeReference<T> type, HandleOptions options) {
+    String namespace = options.namespace();
+    var scoped = namespace == null ? runner : runner.view(CallDefaults.ofNamespace(namespace));
+    var flows = new CollectionFlows<>(scoped.core, name, type, options.model());
+    return new AsyncDocumentCollection<>(flows, scoped);
   }
 
   /**
@@ -222,7 +222,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the function's value
    */
   public <T> CompletableFuture<T> runTransaction(
-      Function<AsyncTransaction, ? extends CompletionStage<T>> function) {
+      Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function) {
     return runTransaction(function, TransactionOptions.DEFAULT);
   }
 
@@ -236,9 +236,9 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the function's value
    */
   public <T> CompletableFuture<T> runTransaction(
-      Function<AsyncTransaction, ? extends CompletionStage<T>> function,
+      Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    return track(new AsyncTransactionRun<>(this, function, options).begin());
+    return runner.transaction(function, options);
   }
 
   /**
@@ -246,8 +246,8 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    *
    * @return the transaction; nothing is written unless it is committed
    */
-  public AsyncTransaction transaction() {
-    return new AsyncTransaction(this, new TransactionAttempt(core, false, null), true);
+  public AsyncDatabaseTransaction transaction() {
+    return transaction(CascadeTiming.IMMEDIATE);
   }
 
   /**
@@ -256,8 +256,8 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @param cascades when its deletes cascade
    * @return the transaction; nothing is written unless it is committed
    */
-  public AsyncTransaction transaction(CascadeTiming cascades) {
-    return new AsyncTransaction(this, new TransactionAttempt(core, false, cascades), true);
+  public AsyncDatabaseTransaction transaction(CascadeTiming cascades) {
+    return runner.begin(new TransactionAttempt(runner.core, false, cascades));
   }
 
   /**
@@ -265,8 +265,8 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    *
    * @return the transaction; closing it releases the snapshot
    */
-  public AsyncTransaction readOnlyTransaction() {
-    return new AsyncTransaction(this, new TransactionAttempt(core, true, null), true);
+  public AsyncDatabaseTransaction readOnlyTransaction() {
+    return runner.begin(new TransactionAttempt(runner.core, true, CascadeTiming.IMMEDIATE));
   }
 
   /**
@@ -275,7 +275,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the token; empty if the session is empty or disabled
    */
   public String sessionToken() {
-    return core.sessionToken();
+    return runner.core.sessionToken();
   }
 
   /**
@@ -286,12 +286,12 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    *     are disabled
    */
   public void mergeSession(String token) {
-    core.mergeSession(token);
+    runner.core.mergeSession(token);
   }
 
   /** Resets the session. */
   public void forgetSession() {
-    core.forgetSession();
+    runner.core.forgetSession();
   }
 
   /**
@@ -301,7 +301,7 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    */
   @Override
   public void close() {
-    driver.close();
+    runner.close();
   }
 
   /**
@@ -317,8 +317,8 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
   /**
    * The changes to a collection: at least once, and in order for each entity. A put that was
    * overwritten before it is read is skipped in favor of the later change, unless the collection
-   * has the option {@code changeImages}. The first request is sent by {@link AsyncChangeFeed#open},
-   * or when a change is requested.
+   * has the option {@code changeImages}. A blocking feed sends its first request at once, and an
+   * asynchronous one when it is opened or read.
    *
    * @param collection the collection
    * @param options the start position and filters
@@ -337,43 +337,233 @@ public final class AsyncThemisClient extends AsyncQueryCalls implements AutoClos
    * @return the feed
    */
   public AsyncChangeFeed changes(List<String> collections, ChangeFeedOptions options) {
-    return new AsyncChangeFeed(this, new ChangeReader(core, collections, options));
-  }
-
-  @Override
-  Core core() {
-    return core;
-  }
-
-  @Override
-  <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
-    return track(driver.run(flow));
-  }
-
-  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-  private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
-    started.add(call);
-    var unused = call.whenComplete((value, error) -> started.remove(call));
-    return call;
+    return new AsyncChangeFeed(runner, new ChangeReader(runner.core, collections, options));
   }
 
   /**
-   * Ends the feeds, and waits up to the timeout for the other calls, which report their own errors.
+   * Fetches a node's current view of the nodes, shards and token table.
+   *
+   * @return the topology
    */
-  void awaitStartedCalls() {
-    core.closeFeeds();
-    CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-        .handle((nothing, error) -> true)
-        .completeOnTimeout(false, core.options().timeout().toNanos(), TimeUnit.NANOSECONDS)
-        .join();
+  public CompletableFuture<Topology> topology() {
+    return topology(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Fetches a node's current view of the nodes, shards and token table.
+   *
+   * @param options the call options
+   * @return the topology
+   */
+  public CompletableFuture<Topology> topology(CallOptions options) {
+    return runner.run(() -> ClusterFlows.topology(runner.core, options));
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @return the health of an arbitrary node
+   */
+  public CompletableFuture<NodeHealth> health() {
+    return health(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @param options the call options
+   * @return the health of an arbitrary node
+   */
+  public CompletableFuture<NodeHealth> health(CallOptions options) {
+    return runner.run(() -> ClusterFlows.health(runner.core, null, options));
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @param endpoint the node's URL
+   * @param options the call options
+   * @return the node's health
+   */
+  public CompletableFuture<NodeHealth> health(String endpoint, CallOptions options) {
+    return runner.run(() -> ClusterFlows.health(runner.core, endpoint, options));
+  }
+
+  /**
+   * Reads the metrics of one node.
+   *
+   * @return Prometheus' text format
+   */
+  public CompletableFuture<String> metrics() {
+    return metrics(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Reads the metrics of one node.
+   *
+   * @param options the call options
+   * @return Prometheus' text format
+   */
+  public CompletableFuture<String> metrics(CallOptions options) {
+    return runner.run(() -> ClusterFlows.metrics(runner.core, options));
+  }
+
+  /**
+   * Appends points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and its fields
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, Map<String, String> tags, List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points to a time series.
+   *
+   * <p>The series and the collection are created on first write. Points may arrive late and in any
+   * order. The last value wins for each series, time and field, so appending is idempotent. Large
+   * inputs are split into several requests; if one fails, the earlier ones remain written.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and fields. A time is a temporal value
+   *     such as {@code Instant}, epoch milliseconds, or an ISO 8601 string; a field is a number,
+   *     string or boolean
+   * @param options the call options; the timeout applies to all points
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection,
+      Map<String, String> tags,
+      List<? extends Map<String, ?>> points,
+      CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, points, options));
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, List<String> tags, List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @param options the call options; the timeout applies to all points
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection,
+      List<String> tags,
+      List<? extends Map<String, ?>> points,
+      CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, points, options));
+  }
+
+  /**
+   * Appends points to a time series in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and its fields
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String namespace,
+      String collection,
+      Map<String, String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields, in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String namespace,
+      String collection,
+      List<String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads all points of a collection in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @return the series that have points, each once
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints(String namespace, String collection) {
+    return queryPoints(collection, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads points, or aggregates over time windows, in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param arguments the filters and windows
+   * @return the series that have points, each once
+   */
+  public CompletableFuture<List<SeriesFound>> queryPoints(
+      String namespace, String collection, QueryPointsOptions arguments) {
+    return queryPoints(collection, arguments, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Appends columnar points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of equal length
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, Map<String, String> tags, Map<String, ?> columns) {
+    return appendPoints(collection, tags, columns, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends columnar points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of equal length
+   * @param options the call options
+   * @return the number of points appended
+   */
+  public CompletableFuture<Long> appendPoints(
+      String collection, Map<String, String> tags, Map<String, ?> columns, CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, columns, options));
   }
 
   @Override
   public String toString() {
-    return "AsyncThemisClient["
-        + String.join(", ", endpoints())
-        + ", namespace "
-        + namespace()
-        + "]";
+    String urls = String.join(", ", endpoints());
+    return "AsyncThemisClient[" + urls + ", namespace " + namespace() + "]";
   }
 }

@@ -16,18 +16,18 @@ import java.util.function.Supplier;
  */
 final class AsyncTransactionRun<T> {
 
-  private final AsyncThemisClient client;
-  private final Function<AsyncTransaction, ? extends CompletionStage<T>> function;
+  private final AsyncFlowRunner runner;
+  private final Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function;
   private final RerunPolicy policy;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
   AsyncTransactionRun(
-      AsyncThemisClient client,
-      Function<AsyncTransaction, ? extends CompletionStage<T>> function,
+      AsyncFlowRunner runner,
+      Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    this.client = client;
+    this.runner = runner;
     this.function = function;
-    this.policy = new RerunPolicy(client.core(), options);
+    this.policy = new RerunPolicy(runner.core, options);
   }
 
   /** Begins an attempt, and returns the result of the whole run. */
@@ -36,7 +36,7 @@ final class AsyncTransactionRun<T> {
       attempt(
           policy.nextAttempt(
               renewals -> {
-                var unused = client.run(renewals);
+                var unused = runner.run(renewals);
               }));
     } catch (RuntimeException | Error error) {
       result.completeExceptionally(error);
@@ -45,7 +45,8 @@ final class AsyncTransactionRun<T> {
   }
 
   private void attempt(TransactionAttempt attempt) {
-    AsyncTransaction transaction = new AsyncTransaction(client, attempt, false);
+    AsyncFlowRunner watching = runner.watching();
+    var transaction = new AsyncDatabaseTransaction(attempt, watching);
     var unusedEnd =
         result.whenComplete(
             (value, error) -> {
@@ -60,7 +61,10 @@ final class AsyncTransactionRun<T> {
               .whenComplete(
                   (value, error) -> {
                     if (error == null) {
-                      run(transaction::commitFlow, done -> result.complete(value), failed);
+                      run(
+                          () -> watching.commitFlow(attempt),
+                          done -> result.complete(value),
+                          failed);
                     } else {
                       failed.accept(error);
                     }
@@ -94,7 +98,7 @@ final class AsyncTransactionRun<T> {
     if (result.isDone()) {
       return;
     }
-    CompletableFuture<Boolean> step = client.run(flow);
+    CompletableFuture<Boolean> step = runner.run(flow);
     var unusedCancel = result.whenComplete((value, error) -> step.cancel(true));
     var unused =
         step.whenComplete(

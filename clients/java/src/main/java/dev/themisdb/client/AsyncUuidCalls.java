@@ -10,9 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** Overloads that take the key as a UUID. */
-abstract class AsyncUuidCalls extends AsyncWriteCalls {
-
-  AsyncUuidCalls() {}
+public sealed interface AsyncUuidCalls extends AsyncEntityCalls permits AsyncThemisClient {
 
   /**
    * Reads a document.
@@ -22,7 +20,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the document, or empty if it does not exist
    */
-  public CompletableFuture<Optional<ObjectNode>> get(String model, String collection, UUID key) {
+  default CompletableFuture<Optional<ObjectNode>> get(String model, String collection, UUID key) {
     return get(model, collection, key.toString());
   }
 
@@ -35,7 +33,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the document, or empty if it does not exist
    */
-  public CompletableFuture<Optional<ObjectNode>> get(
+  default CompletableFuture<Optional<ObjectNode>> get(
       String model, String collection, UUID key, ReadOptions options) {
     return get(model, collection, key.toString(), options);
   }
@@ -48,7 +46,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the document, or empty if it does not exist
    */
-  public CompletableFuture<Optional<ObjectNode>> get(Model model, String collection, UUID key) {
+  default CompletableFuture<Optional<ObjectNode>> get(Model model, String collection, UUID key) {
     return get(model, collection, key.toString());
   }
 
@@ -61,7 +59,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the document, or empty if it does not exist
    */
-  public CompletableFuture<Optional<ObjectNode>> get(
+  default CompletableFuture<Optional<ObjectNode>> get(
       Model model, String collection, UUID key, ReadOptions options) {
     return get(model, collection, key.toString(), options);
   }
@@ -76,7 +74,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param type the document type
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       String model, String collection, UUID key, Class<T> type) {
     return get(model, collection, key.toString(), type);
   }
@@ -91,7 +89,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param type a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       String model, String collection, UUID key, TypeReference<T> type) {
     return get(model, collection, key.toString(), type);
   }
@@ -107,7 +105,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       String model, String collection, UUID key, Class<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -123,7 +121,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       String model, String collection, UUID key, TypeReference<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -138,7 +136,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param type the document type
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       Model model, String collection, UUID key, Class<T> type) {
     return get(model, collection, key.toString(), type);
   }
@@ -153,7 +151,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param type a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       Model model, String collection, UUID key, TypeReference<T> type) {
     return get(model, collection, key.toString(), type);
   }
@@ -169,7 +167,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       Model model, String collection, UUID key, Class<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -185,7 +183,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> CompletableFuture<Optional<T>> get(
+  default <T> CompletableFuture<Optional<T>> get(
       Model model, String collection, UUID key, TypeReference<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -198,7 +196,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the entity, or empty if it does not exist
    */
-  public CompletableFuture<Optional<Entity>> getEntity(String model, String collection, UUID key) {
+  default CompletableFuture<Optional<Entity>> getEntity(String model, String collection, UUID key) {
     return getEntity(model, collection, key.toString());
   }
 
@@ -211,7 +209,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the entity, or empty if it does not exist
    */
-  public CompletableFuture<Optional<Entity>> getEntity(
+  default CompletableFuture<Optional<Entity>> getEntity(
       String model, String collection, UUID key, ReadOptions options) {
     return getEntity(model, collection, key.toString(), options);
   }
@@ -224,7 +222,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the entity, or empty if it does not exist
    */
-  public CompletableFuture<Optional<Entity>> getEntity(Model model, String collection, UUID key) {
+  default CompletableFuture<Optional<Entity>> getEntity(Model model, String collection, UUID key) {
     return getEntity(model, collection, key.toString());
   }
 
@@ -237,7 +235,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the entity, or empty if it does not exist
    */
-  public CompletableFuture<Optional<Entity>> getEntity(
+  default CompletableFuture<Optional<Entity>> getEntity(
       Model model, String collection, UUID key, ReadOptions options) {
     return getEntity(model, collection, key.toString(), options);
   }
@@ -251,7 +249,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param versions the versions that the caller already has
    * @return changed, not modified, or missing
    */
-  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+  default CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
       String model, String collection, UUID key, VersionMatch versions) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions);
   }
@@ -266,7 +264,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return changed, not modified, or missing
    */
-  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+  default CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
       String model, String collection, UUID key, VersionMatch versions, ReadOptions options) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions, options);
   }
@@ -280,7 +278,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param versions the versions that the caller already has
    * @return changed, not modified, or missing
    */
-  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+  default CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
       Model model, String collection, UUID key, VersionMatch versions) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions);
   }
@@ -295,7 +293,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return changed, not modified, or missing
    */
-  public CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
+  default CompletableFuture<ConditionalRead> getEntityIfNoneMatch(
       Model model, String collection, UUID key, VersionMatch versions, ReadOptions options) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions, options);
   }
@@ -308,7 +306,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return true if it exists
    */
-  public CompletableFuture<Boolean> exists(String model, String collection, UUID key) {
+  default CompletableFuture<Boolean> exists(String model, String collection, UUID key) {
     return exists(model, collection, key.toString());
   }
 
@@ -321,7 +319,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return true if it exists
    */
-  public CompletableFuture<Boolean> exists(
+  default CompletableFuture<Boolean> exists(
       String model, String collection, UUID key, ReadOptions options) {
     return exists(model, collection, key.toString(), options);
   }
@@ -334,7 +332,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return true if it exists
    */
-  public CompletableFuture<Boolean> exists(Model model, String collection, UUID key) {
+  default CompletableFuture<Boolean> exists(Model model, String collection, UUID key) {
     return exists(model, collection, key.toString());
   }
 
@@ -347,7 +345,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return true if it exists
    */
-  public CompletableFuture<Boolean> exists(
+  default CompletableFuture<Boolean> exists(
       Model model, String collection, UUID key, ReadOptions options) {
     return exists(model, collection, key.toString(), options);
   }
@@ -363,7 +361,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    *     object
    * @return the write result
    */
-  public CompletableFuture<WriteResult> put(
+  default CompletableFuture<WriteResult> put(
       String model, String collection, UUID key, Object document) {
     return put(model, collection, key.toString(), document);
   }
@@ -380,7 +378,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public CompletableFuture<WriteResult> put(
+  default CompletableFuture<WriteResult> put(
       String model, String collection, UUID key, Object document, WriteOptions options) {
     return put(model, collection, key.toString(), document, options);
   }
@@ -396,7 +394,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    *     object
    * @return the write result
    */
-  public CompletableFuture<WriteResult> put(
+  default CompletableFuture<WriteResult> put(
       Model model, String collection, UUID key, Object document) {
     return put(model, collection, key.toString(), document);
   }
@@ -413,7 +411,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public CompletableFuture<WriteResult> put(
+  default CompletableFuture<WriteResult> put(
       Model model, String collection, UUID key, Object document, WriteOptions options) {
     return put(model, collection, key.toString(), document, options);
   }
@@ -428,7 +426,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param changes the merge patch; a null value removes the field
    * @return the write result
    */
-  public CompletableFuture<WriteResult> patch(
+  default CompletableFuture<WriteResult> patch(
       String model, String collection, UUID key, Object changes) {
     return patch(model, collection, key.toString(), changes);
   }
@@ -444,7 +442,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public CompletableFuture<WriteResult> patch(
+  default CompletableFuture<WriteResult> patch(
       String model, String collection, UUID key, Object changes, WriteOptions options) {
     return patch(model, collection, key.toString(), changes, options);
   }
@@ -459,7 +457,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param changes the merge patch; a null value removes the field
    * @return the write result
    */
-  public CompletableFuture<WriteResult> patch(
+  default CompletableFuture<WriteResult> patch(
       Model model, String collection, UUID key, Object changes) {
     return patch(model, collection, key.toString(), changes);
   }
@@ -475,7 +473,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public CompletableFuture<WriteResult> patch(
+  default CompletableFuture<WriteResult> patch(
       Model model, String collection, UUID key, Object changes, WriteOptions options) {
     return patch(model, collection, key.toString(), changes, options);
   }
@@ -488,7 +486,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the write result, empty if the entity does not exist
    */
-  public CompletableFuture<Optional<WriteResult>> delete(
+  default CompletableFuture<Optional<WriteResult>> delete(
       String model, String collection, UUID key) {
     return delete(model, collection, key.toString());
   }
@@ -502,7 +500,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result, empty if the entity does not exist
    */
-  public CompletableFuture<Optional<WriteResult>> delete(
+  default CompletableFuture<Optional<WriteResult>> delete(
       String model, String collection, UUID key, WriteOptions options) {
     return delete(model, collection, key.toString(), options);
   }
@@ -515,7 +513,8 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param key the entity's UUID
    * @return the write result, empty if the entity does not exist
    */
-  public CompletableFuture<Optional<WriteResult>> delete(Model model, String collection, UUID key) {
+  default CompletableFuture<Optional<WriteResult>> delete(
+      Model model, String collection, UUID key) {
     return delete(model, collection, key.toString());
   }
 
@@ -528,7 +527,7 @@ abstract class AsyncUuidCalls extends AsyncWriteCalls {
    * @param options the call options
    * @return the write result, empty if the entity does not exist
    */
-  public CompletableFuture<Optional<WriteResult>> delete(
+  default CompletableFuture<Optional<WriteResult>> delete(
       Model model, String collection, UUID key, WriteOptions options) {
     return delete(model, collection, key.toString(), options);
   }

@@ -2,17 +2,18 @@ package dev.themisdb.client;
 
 import dev.themisdb.client.core.BatchAddressing;
 import dev.themisdb.client.core.BatchFlows;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.ListingFlows;
 import dev.themisdb.client.core.Pages;
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.Model;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
-/** The client's batch and listing methods. */
-abstract class BatchCalls extends PointsCalls {
-
-  BatchCalls() {}
+/** The client's batches and listings. */
+public sealed interface BatchCalls permits ThemisClient {
 
   /**
    * Iterates over a collection, one page at a time. Entities that exist throughout are returned
@@ -21,7 +22,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param collection the collection
    * @return all entities of the collection in UUID order
    */
-  public EntityIterator iterate(String collection) {
+  default EntityIterator iterate(String collection) {
     return iterate(collection, ListOptions.DEFAULT);
   }
 
@@ -33,7 +34,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return all entities of the collection in UUID order
    */
-  public EntityIterator iterate(String collection, ListOptions options) {
+  default EntityIterator iterate(String collection, ListOptions options) {
     ListingFlows.check(core(), options);
     Pages pages = new Pages(options.cursor());
     return new EntityIterator(
@@ -48,7 +49,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param keys names and UUIDs, as strings or as {@code UUID}s
    * @return documents in input order
    */
-  public BatchGetResult batchGet(String model, String collection, Collection<?> keys) {
+  default BatchGetResult batchGet(String model, String collection, Collection<?> keys) {
     return batchGet(model, collection, keys, ReadOptions.DEFAULT);
   }
 
@@ -61,7 +62,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public BatchGetResult batchGet(
+  default BatchGetResult batchGet(
       String model, String collection, Collection<?> keys, ReadOptions options) {
     List<CharSequence> names = BatchAddressing.keys(keys);
     return run(
@@ -76,7 +77,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param keys names and UUIDs, as strings or as {@code UUID}s
    * @return documents in input order
    */
-  public BatchGetResult batchGet(Model model, String collection, Collection<?> keys) {
+  default BatchGetResult batchGet(Model model, String collection, Collection<?> keys) {
     return batchGet(model.wire(), collection, keys, ReadOptions.DEFAULT);
   }
 
@@ -89,7 +90,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public BatchGetResult batchGet(
+  default BatchGetResult batchGet(
       Model model, String collection, Collection<?> keys, ReadOptions options) {
     return batchGet(model.wire(), collection, keys, options);
   }
@@ -101,7 +102,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param urns the URNs, or their strings; or {@code collection/key}
    * @return documents in input order
    */
-  public BatchGetResult batchGetByUrn(Collection<? extends CharSequence> urns) {
+  default BatchGetResult batchGetByUrn(Collection<? extends CharSequence> urns) {
     return batchGetByUrn(urns, ReadOptions.DEFAULT);
   }
 
@@ -113,7 +114,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return documents in input order
    */
-  public BatchGetResult batchGetByUrn(
+  default BatchGetResult batchGetByUrn(
       Collection<? extends CharSequence> urns, ReadOptions options) {
     List<CharSequence> names = List.copyOf(urns);
     return run(() -> BatchFlows.get(core(), BatchAddressing.BY_ADDRESS, names, options));
@@ -127,7 +128,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries keys with their documents and conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(
+  default BatchResult<WriteResult> batchPut(
       String model, String collection, Collection<PutEntry> entries) {
     return batchPut(model, collection, entries, CallOptions.DEFAULT);
   }
@@ -141,7 +142,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(
+  default BatchResult<WriteResult> batchPut(
       String model, String collection, Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
     return run(
@@ -156,7 +157,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries keys with their documents and conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(
+  default BatchResult<WriteResult> batchPut(
       Model model, String collection, Collection<PutEntry> entries) {
     return batchPut(model.wire(), collection, entries, CallOptions.DEFAULT);
   }
@@ -170,7 +171,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(
+  default BatchResult<WriteResult> batchPut(
       Model model, String collection, Collection<PutEntry> entries, CallOptions options) {
     return batchPut(model.wire(), collection, entries, options);
   }
@@ -182,7 +183,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries URNs with their documents and conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPutByUrn(Collection<PutEntry> entries) {
+  default BatchResult<WriteResult> batchPutByUrn(Collection<PutEntry> entries) {
     return batchPutByUrn(entries, CallOptions.DEFAULT);
   }
 
@@ -194,7 +195,8 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPutByUrn(Collection<PutEntry> entries, CallOptions options) {
+  default BatchResult<WriteResult> batchPutByUrn(
+      Collection<PutEntry> entries, CallOptions options) {
     List<PutEntry> items = List.copyOf(entries);
     return run(() -> BatchFlows.put(core(), BatchAddressing.BY_ADDRESS, items, options));
   }
@@ -207,7 +209,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param documents documents by key: a name or a UUID, as a string or {@code UUID}
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(String model, String collection, Map<?, ?> documents) {
+  default BatchResult<WriteResult> batchPut(String model, String collection, Map<?, ?> documents) {
     return batchPut(model, collection, BatchEntries.of(documents));
   }
 
@@ -219,7 +221,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param documents documents by key: a name or a UUID, as a string or {@code UUID}
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPut(Model model, String collection, Map<?, ?> documents) {
+  default BatchResult<WriteResult> batchPut(Model model, String collection, Map<?, ?> documents) {
     return batchPut(model, collection, BatchEntries.of(documents));
   }
 
@@ -230,7 +232,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param documents documents by URN
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchPutByUrn(Map<? extends CharSequence, ?> documents) {
+  default BatchResult<WriteResult> batchPutByUrn(Map<? extends CharSequence, ?> documents) {
     return batchPutByUrn(BatchEntries.of(documents));
   }
 
@@ -242,7 +244,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries keys with their conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDelete(
+  default BatchResult<WriteResult> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries) {
     return batchDelete(model, collection, entries, CallOptions.DEFAULT);
   }
@@ -256,7 +258,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDelete(
+  default BatchResult<WriteResult> batchDelete(
       String model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
     return run(
@@ -271,7 +273,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries keys with their conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDelete(
+  default BatchResult<WriteResult> batchDelete(
       Model model, String collection, Collection<DeleteEntry> entries) {
     return batchDelete(model.wire(), collection, entries, CallOptions.DEFAULT);
   }
@@ -285,7 +287,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDelete(
+  default BatchResult<WriteResult> batchDelete(
       Model model, String collection, Collection<DeleteEntry> entries, CallOptions options) {
     return batchDelete(model.wire(), collection, entries, options);
   }
@@ -297,7 +299,7 @@ abstract class BatchCalls extends PointsCalls {
    * @param entries URNs with their conditions
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDeleteByUrn(Collection<DeleteEntry> entries) {
+  default BatchResult<WriteResult> batchDeleteByUrn(Collection<DeleteEntry> entries) {
     return batchDeleteByUrn(entries, CallOptions.DEFAULT);
   }
 
@@ -309,9 +311,17 @@ abstract class BatchCalls extends PointsCalls {
    * @param options the call options
    * @return the per-item results
    */
-  public BatchResult<WriteResult> batchDeleteByUrn(
+  default BatchResult<WriteResult> batchDeleteByUrn(
       Collection<DeleteEntry> entries, CallOptions options) {
     List<DeleteEntry> items = List.copyOf(entries);
     return run(() -> BatchFlows.delete(core(), BatchAddressing.BY_ADDRESS, items, options));
+  }
+
+  private Core core() {
+    return ((ThemisClient) this).runner.core;
+  }
+
+  private <T> T run(Supplier<Step<T>> flow) {
+    return ((ThemisClient) this).runner.run(flow);
   }
 }

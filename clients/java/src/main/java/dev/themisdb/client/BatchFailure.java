@@ -14,16 +14,4 @@ import java.io.Serializable;
  */
 @SuppressWarnings("InvalidBlockTag") // Javadoc requires @serial on serializable records
 public record BatchFailure(int index, String urn, ThemisException error, String key)
-    implements Serializable {
-
-  /**
-   * Creates a failure for an item addressed by URN.
-   *
-   * @param index the zero-based position in the input
-   * @param urn its URN, or the caller's input if that is invalid
-   * @param error the exception that a single-item call would have thrown
-   */
-  public BatchFailure(int index, String urn, ThemisException error) {
-    this(index, urn, error, urn);
-  }
-}
+    implements Serializable {}

@@ -19,18 +19,6 @@ public class BatchResult<T> {
   private final boolean ordered;
 
   /**
-   * Creates a result.
-   *
-   * @param ok the results of the successful items
-   * @param missing the items that do not exist
-   * @param failed the items that failed
-   * @param asked the batch size
-   */
-  public BatchResult(List<T> ok, List<Urn> missing, List<BatchFailure> failed, int asked) {
-    this(ok, missing, failed, asked, missing.stream().map(Urn::uuid).toList());
-  }
-
-  /**
    * Creates a result that reports missing items by key.
    *
    * @param ok the results of the items that succeeded

@@ -35,26 +35,6 @@ public record Change(
     @Nullable Integer transactionSize,
     @Nullable Boolean endsTransaction) {
 
-  /**
-   * Creates a change of a collection without change images.
-   *
-   * @param type the type of change
-   * @param key the entity's name, or its UUID
-   * @param document for a put, the document
-   * @param version the version of the write
-   * @param urn the entity's URN
-   * @param position where to resume after this change
-   */
-  public Change(
-      ChangeType type,
-      String key,
-      @Nullable ObjectNode document,
-      long version,
-      Urn urn,
-      String position) {
-    this(type, key, document, version, urn, position, null, null, null, null);
-  }
-
   @Override
   public String toString() {
     return "Change[" + type.wire() + " " + urn + ", version " + version + "]";

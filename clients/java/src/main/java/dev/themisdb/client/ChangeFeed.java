@@ -17,13 +17,13 @@ import java.util.stream.StreamSupport;
 @SuppressWarnings("IterableAndIterator") // single-pass by design
 public final class ChangeFeed implements Iterator<Change>, Iterable<Change>, AutoCloseable {
 
-  private final ThemisClient client;
+  private final FlowRunner runner;
   private final ChangeReader reader;
 
-  ChangeFeed(ThemisClient client, ChangeReader reader) {
-    this.client = client;
+  ChangeFeed(FlowRunner runner, ChangeReader reader) {
+    this.runner = runner;
     this.reader = reader;
-    client.run(reader::fetch);
+    runner.run(reader::fetch);
   }
 
   /**
@@ -43,7 +43,7 @@ public final class ChangeFeed implements Iterator<Change>, Iterable<Change>, Aut
       if (reader.hasEnded()) {
         return false;
       }
-      reader.awaitFetch(() -> client.run(reader::fetch));
+      reader.awaitFetch(() -> runner.run(reader::fetch));
     }
     return true;
   }

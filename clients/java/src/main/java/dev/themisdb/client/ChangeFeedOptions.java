@@ -43,11 +43,6 @@ public final class ChangeFeedOptions {
     return new Builder();
   }
 
-  /** Returns a copy with the given namespace. */
-  ChangeFeedOptions within(String targetNamespace) {
-    return toBuilder().namespace(targetNamespace).build();
-  }
-
   ChangeFeedOptions withFilter(Map<String, ?> other) {
     return toBuilder().filter(other).build();
   }

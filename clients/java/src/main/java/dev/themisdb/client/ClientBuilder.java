@@ -2,7 +2,6 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.core.Checks;
-import dev.themisdb.client.core.Datetimes;
 import dev.themisdb.client.core.Freshness;
 import dev.themisdb.client.core.Json;
 import dev.themisdb.client.core.Locality;
@@ -10,7 +9,6 @@ import dev.themisdb.client.core.Options;
 import dev.themisdb.client.core.PasswordLogin;
 import dev.themisdb.client.core.ValueEncoding;
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.CoalescingTransport;
 import dev.themisdb.client.transport.Endpoint;
@@ -61,7 +59,6 @@ public final class ClientBuilder<C> {
   private int poolSize = 32;
   private Duration connectTimeout = Duration.ofSeconds(5);
   private boolean idempotencyKeys = true;
-  private @Nullable ArrayMatching arrayMatching;
   private Duration refreshInterval = Duration.ofSeconds(30);
   private @Nullable String userAgent;
   private int parallel = 4;
@@ -73,10 +70,6 @@ public final class ClientBuilder<C> {
   private @Nullable String model;
   private boolean discover = true;
   private @Nullable ObjectMapper objectMapper;
-  private @Nullable DatetimeFormat datetimes;
-  private @Nullable Boolean fillKeys;
-  private @Nullable Boolean strictReads;
-  private boolean usesValueEncoding;
   private boolean isLocal;
 
   ClientBuilder(Function<ClientBuilder<C>, C> factory) {
@@ -299,19 +292,6 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets how filters match arrays. {@code ELEMENTS} is recommended: they then match the elements,
-   * as in MongoDB. {@code WHOLE} compares an array as one value.
-   *
-   * @param matching defaults to {@code CHECKED}: like {@code WHOLE}, but reads warn and writes fail
-   *     where the two differ
-   * @return this builder
-   */
-  public ClientBuilder<C> arrayMatching(ArrayMatching matching) {
-    this.arrayMatching = matching;
-    return this;
-  }
-
-  /**
    * Sets the interval of the background topology refresh.
    *
    * @param interval defaults to 30 seconds
@@ -400,8 +380,8 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets the model for {@code collection/key} addresses. By default the client looks up and caches
-   * each collection's model.
+   * Sets the model for {@code collection/key} addresses, and of the collections that handles
+   * create. By default the client looks up and caches each collection's model.
    *
    * @param model relational, document, graph, vector or timeseries
    * @return this builder
@@ -412,68 +392,14 @@ public final class ClientBuilder<C> {
   }
 
   /**
-   * Sets the format of datetimes in documents and parameters. If unset, {@link
-   * DatetimeFormat#ORIGINAL} is used and a warning is logged once.
-   *
-   * @param format {@link DatetimeFormat#MILLISECONDS} for new data, so that queries order them by
-   *     time
-   * @return this builder
-   */
-  public ClientBuilder<C> datetimes(DatetimeFormat format) {
-    this.datetimes = format;
-    return this;
-  }
-
-  /**
    * Sets the mapper that converts application objects to and from JSON. It does not affect
    * documents read as trees.
    *
-   * @param mapper the application's Jackson mapper
+   * @param mapper it is copied; its own formats and serializers override the value encoding
    * @return this builder
    */
   public ClientBuilder<C> objectMapper(ObjectMapper mapper) {
     this.objectMapper = mapper;
-    return this;
-  }
-
-  /**
-   * Sets whether {@code get(key, type)} fills the fields {@code _key} and {@code _id}. If unset it
-   * does, but {@code insert} and {@code putMany} never replace a document because of such a key.
-   * Typed handles always fill them.
-   *
-   * @param fills true to write fetched objects back, false to store them as copies
-   * @return this builder
-   */
-  public ClientBuilder<C> fillKeys(boolean fills) {
-    this.fillKeys = fills;
-    return this;
-  }
-
-  /**
-   * Sets whether typed reads reject values that would change, such as 1.9 or null for an {@code
-   * int}. If unset they do, except that a null in a query row is read as zero or false.
-   *
-   * @param isStrict true to reject them all, false to convert them as Jackson does
-   * @return this builder
-   */
-  public ClientBuilder<C> strictReads(boolean isStrict) {
-    this.strictReads = isStrict;
-    return this;
-  }
-
-  /**
-   * Selects the options for new applications: {@link DatetimeFormat#MILLISECONDS}, {@link
-   * ArrayMatching#ELEMENTS}, {@code fillKeys(true)} and {@code strictReads(true)}. An option that
-   * you set yourself, before or after this call, takes precedence.
-   *
-   * @return this builder
-   */
-  public ClientBuilder<C> recommended() {
-    // Stored data depends on this set, so it must never change.
-    datetimes = datetimes == null ? DatetimeFormat.MILLISECONDS : datetimes;
-    arrayMatching = arrayMatching == null ? ArrayMatching.ELEMENTS : arrayMatching;
-    fillKeys = fillKeys == null || fillKeys;
-    strictReads = strictReads == null || strictReads;
     return this;
   }
 
@@ -487,18 +413,13 @@ public final class ClientBuilder<C> {
     return factory.apply(this);
   }
 
-  /** Selects the options of {@link Themis}. A local node gets no token from the environment. */
-  ClientBuilder<C> forConnect(boolean local) {
-    usesValueEncoding = true;
-    isLocal = local;
-    return recommended();
+  /** Marks the node as one that the SDK has started, which gets no token from the environment. */
+  ClientBuilder<C> local() {
+    isLocal = true;
+    return this;
   }
 
   Options options() {
-    ObjectMapper mapper =
-        usesValueEncoding
-            ? ValueEncoding.mapper(objectMapper)
-            : Datetimes.mapper(objectMapper, datetimes);
     PasswordLogin login =
         user == null && password == null ? null : new PasswordLogin(user, password);
     boolean hasCredentials = token != null || tokenSource != null || login != null;
@@ -517,13 +438,12 @@ public final class ClientBuilder<C> {
         refreshInterval,
         userAgentHeader(),
         parallel,
-        new Json(mapper, fillKeys, strictReads),
+        new Json(ValueEncoding.mapper(objectMapper)),
         new Freshness(consistency, maxLag),
         new Locality(datacenter, rack),
         sessions,
         model,
-        discover,
-        arrayMatching);
+        discover);
   }
 
   Transport resolveTransport() {

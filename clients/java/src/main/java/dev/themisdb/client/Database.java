@@ -1,13 +1,9 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.themisdb.client.core.ClassReference;
-import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.generated.QueryPlan;
-import dev.themisdb.client.generated.admin.Admin;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -17,12 +13,10 @@ import java.util.function.Function;
 public final class Database implements AutoCloseable {
 
   private final ThemisClient client;
-  private final FlowRunner runner;
   private final Runnable onClose;
 
   Database(ThemisClient client, Runnable onClose) {
     this.client = client;
-    this.runner = new FlowRunner(client);
     this.onClose = onClose;
   }
 
@@ -42,7 +36,7 @@ public final class Database implements AutoCloseable {
    * @return the collection
    */
   public DocumentCollection<Map<String, Object>> collection(String name) {
-    return collection(name, new TypeReference<Map<String, Object>>() {});
+    return client.collection(name);
   }
 
   /**
@@ -54,7 +48,7 @@ public final class Database implements AutoCloseable {
    * @return the collection
    */
   public <T> DocumentCollection<T> collection(String name, Class<T> type) {
-    return collection(name, ClassReference.ofDocument(type));
+    return client.collection(name, type);
   }
 
   /**
@@ -66,8 +60,7 @@ public final class Database implements AutoCloseable {
    * @return the collection
    */
   public <T> DocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(client.core(), name, type);
-    return new DocumentCollection<>(flows, runner);
+    return client.collection(name, type);
   }
 
   /**
@@ -187,9 +180,7 @@ public final class Database implements AutoCloseable {
    * @return the function's result, after the commit
    */
   public <T> T transaction(Function<DatabaseTransaction, T> function, TransactionOptions options) {
-    CascadeTiming cascades =
-        Objects.requireNonNullElse(options.cascades(), CascadeTiming.IMMEDIATE);
-    return runner.transaction(function, options.withCascades(cascades));
+    return client.runTransaction(function, options);
   }
 
   /**
@@ -242,7 +233,8 @@ public final class Database implements AutoCloseable {
    * @return the view
    */
   public Database withOptions(ConnectOptions options) {
-    return new Database(client.view(options.viewDefaults()), () -> {});
+    var view = new ThemisClient(client.runner.view(options.viewDefaults()));
+    return new Database(view, () -> {});
   }
 
   /**
@@ -275,7 +267,7 @@ public final class Database implements AutoCloseable {
   /**
    * Returns the client underneath, for conditional batches and URNs.
    *
-   * @return a client with the same connections and value encoding
+   * @return a client with the same connections
    */
   public ThemisClient client() {
     return client;

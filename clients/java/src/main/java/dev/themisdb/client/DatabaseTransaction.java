@@ -6,8 +6,14 @@ import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.core.TransactionAttempt;
 import java.util.Map;
 
-/** One attempt at a transaction. Its writes take effect together, and its reads see them. */
-public final class DatabaseTransaction {
+/**
+ * One attempt at a serializable transaction. Its writes take effect together, and its reads see
+ * them.
+ *
+ * <p>Asynchronous calls may run concurrently, but all must have completed before the commit. One
+ * that fails aborts the transaction, unless the application waits for it or handles its error.
+ */
+public final class DatabaseTransaction implements AutoCloseable {
 
   private final TransactionAttempt attempt;
   private final FlowRunner runner;
@@ -48,7 +54,7 @@ public final class DatabaseTransaction {
    * @return the collection
    */
   public <T> DocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(runner.client().core(), name, type);
+    var flows = new CollectionFlows<>(runner.core, name, type, null);
     return new DocumentCollection<>(flows.within(attempt), runner);
   }
 
@@ -86,5 +92,27 @@ public final class DatabaseTransaction {
    */
   public <T> QueryResult<T> query(String text, Map<String, ?> params, RowOptions<T> options) {
     return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+
+  /**
+   * Applies the writes, and ends the transaction whether or not that succeeds. Fails with {@code
+   * TransactionConflictException} if something that it read has changed; then nothing was written.
+   * A transaction's function must not call it.
+   */
+  public void commit() {
+    attempt.checkUnmanaged("commit");
+    runner.commit(attempt);
+  }
+
+  /** Discards the writes, and ends the transaction. A transaction's function must not call it. */
+  public void rollback() {
+    attempt.checkUnmanaged("rollback");
+    runner.rollback(attempt);
+  }
+
+  /** Rolls back, unless the transaction has ended. */
+  @Override
+  public void close() {
+    runner.rollback(attempt);
   }
 }

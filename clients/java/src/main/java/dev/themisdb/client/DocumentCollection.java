@@ -1,5 +1,6 @@
 package dev.themisdb.client;
 
+import dev.themisdb.client.core.ChangeReader;
 import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.core.StandaloneFlows;
 import dev.themisdb.client.generated.GraphPath;
@@ -22,7 +23,7 @@ import java.util.Optional;
  *
  * @param <T> the document type
  */
-public final class DocumentCollection<T> {
+public final class DocumentCollection<T> implements CollectionHandle {
 
   final CollectionFlows<T> flows;
   private final FlowRunner runner;
@@ -81,6 +82,30 @@ public final class DocumentCollection<T> {
    */
   public List<Optional<T>> getMany(Collection<?> keys, ReadOptions options) {
     return runner.run(() -> flows.getMany(keys, options));
+  }
+
+  /**
+   * Reads a stored document with its version.
+   *
+   * @param key a string, a UUID or an integer
+   * @return the entity, or empty if it is missing
+   */
+  @Override
+  public Optional<Entity> getEntity(Object key) {
+    return runner.run(() -> flows.standalone("getEntity").getEntity(key));
+  }
+
+  /**
+   * Reads a stored document with its version, unless that version is among those given.
+   *
+   * @param key a string, a UUID or an integer
+   * @param versions the versions that the caller already has
+   * @return changed, not modified, or missing
+   */
+  @Override
+  public ConditionalRead getEntityIfNoneMatch(Object key, VersionMatch versions) {
+    return runner.run(
+        () -> flows.standalone("getEntityIfNoneMatch").getEntityIfNoneMatch(key, versions));
   }
 
   /**
@@ -299,7 +324,7 @@ public final class DocumentCollection<T> {
    * @return their number
    */
   public long count(Map<String, ?> filter) {
-    return runner.run(() -> flows.documents().count(filter, ReadOptions.DEFAULT));
+    return runner.run(() -> flows.documents().count(filter));
   }
 
   /**
@@ -383,7 +408,8 @@ public final class DocumentCollection<T> {
   public DocumentFeed<T> changes(ChangeFeedOptions options) {
     StandaloneFlows<T> standalone = flows.standalone("changes");
     ChangeFeedOptions stored = options.withFilter(standalone.feedFilter(options));
-    return new DocumentFeed<>(runner.client().changes(name(), stored), standalone::decode);
+    var reader = new ChangeReader(runner.core, List.of(name()), stored);
+    return new DocumentFeed<>(new ChangeFeed(runner, reader), standalone::decode);
   }
 
   /**

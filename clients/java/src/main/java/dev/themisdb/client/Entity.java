@@ -24,26 +24,6 @@ public record Entity(
     @Nullable String name) {
 
   /**
-   * An entity without a name.
-   *
-   * @param urn its URN
-   * @param version its version when read
-   * @param doc its document
-   * @param role the role of the serving replica, or null if not reported
-   * @param lagMs the replica's maximum lag in milliseconds, or null if not reported
-   * @param node the ID of the serving node, or null if not reported
-   */
-  public Entity(
-      Urn urn,
-      long version,
-      ObjectNode doc,
-      @Nullable String role,
-      @Nullable Long lagMs,
-      @Nullable String node) {
-    this(urn, version, doc, role, lagMs, node, null);
-  }
-
-  /**
    * Returns the entity's key within its collection.
    *
    * @return its name, or its UUID if it has none

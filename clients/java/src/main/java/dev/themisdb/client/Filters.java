@@ -279,8 +279,8 @@ public final class Filters {
   }
 
   /**
-   * Chooses how one call matches arrays, in place of {@link ClientBuilder#arrayMatching}. The
-   * result cannot be nested in another filter.
+   * Chooses how one call matches arrays; by default it matches their elements. The result cannot be
+   * nested in another filter.
    *
    * @param arrays the choice
    * @param filter the conditions

@@ -69,7 +69,8 @@ public final class FindOptions {
   }
 
   /**
-   * The fields to return besides {@code _key}. On a typed handle they must cover the type's fields.
+   * The fields to return besides {@code _key}. On a typed collection they must cover the type's
+   * fields.
    *
    * @return field paths; none for whole documents
    */
@@ -190,7 +191,7 @@ public final class FindOptions {
     }
 
     /**
-     * The fields to return besides {@code _key}. On a typed handle they must cover the type's
+     * The fields to return besides {@code _key}. On a typed collection they must cover the type's
      * fields.
      *
      * @param fields field paths; none for whole documents
@@ -202,7 +203,7 @@ public final class FindOptions {
     }
 
     /**
-     * The fields to include, exclude or slice. On a typed handle the type's fields must remain.
+     * The fields to include, exclude or slice. On a typed collection the type's fields must remain.
      *
      * @param projection by path 1, 0, or a slice such as {@code Map.of("$slice", -5)}
      * @return this builder

@@ -47,18 +47,6 @@ public final class ListOptions {
     return new Builder();
   }
 
-  /** Returns a copy with the given namespace. */
-  ListOptions within(String targetNamespace) {
-    Builder copy = builder().namespace(targetNamespace);
-    copy.timeout = timeout;
-    copy.consistency = consistency;
-    copy.maxLag = maxLag;
-    copy.pageSize = pageSize;
-    copy.documents = documents;
-    copy.cursor = cursor;
-    return copy.build();
-  }
-
   /**
    * The namespace of the collection.
    *

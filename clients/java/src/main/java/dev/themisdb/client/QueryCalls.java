@@ -3,15 +3,16 @@ package dev.themisdb.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.QueryFlows;
 import dev.themisdb.client.core.Rows;
+import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.QueryPlan;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The client's AQL methods. */
-abstract class QueryCalls extends UuidCalls {
-
-  QueryCalls() {}
+public sealed interface QueryCalls permits ThemisClient {
 
   /**
    * Runs a query and fetches all of its rows. Fails with {@code QueryException}, whose message
@@ -20,7 +21,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param text the query in AQL
    * @return the rows
    */
-  public QueryResult<JsonNode> query(String text) {
+  default QueryResult<JsonNode> query(String text) {
     return query(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -33,7 +34,7 @@ abstract class QueryCalls extends UuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public QueryResult<JsonNode> query(String text, Map<String, ?> params) {
+  default QueryResult<JsonNode> query(String text, Map<String, ?> params) {
     return query(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -47,7 +48,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public QueryResult<JsonNode> query(String text, Map<String, ?> params, QueryOptions options) {
+  default QueryResult<JsonNode> query(String text, Map<String, ?> params, QueryOptions options) {
     return query(text, JsonNode.class, params, options);
   }
 
@@ -60,7 +61,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
    * @return the rows
    */
-  public <T> QueryResult<T> query(String text, Class<T> rowType) {
+  default <T> QueryResult<T> query(String text, Class<T> rowType) {
     return query(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -73,7 +74,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the rows
    */
-  public <T> QueryResult<T> query(String text, TypeReference<T> rowType) {
+  default <T> QueryResult<T> query(String text, TypeReference<T> rowType) {
     return query(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -88,7 +89,7 @@ abstract class QueryCalls extends UuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public <T> QueryResult<T> query(String text, Class<T> rowType, Map<String, ?> params) {
+  default <T> QueryResult<T> query(String text, Class<T> rowType, Map<String, ?> params) {
     return query(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -103,7 +104,7 @@ abstract class QueryCalls extends UuidCalls {
    *     the collection parameter {@code @@from}
    * @return the rows
    */
-  public <T> QueryResult<T> query(String text, TypeReference<T> rowType, Map<String, ?> params) {
+  default <T> QueryResult<T> query(String text, TypeReference<T> rowType, Map<String, ?> params) {
     return query(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -111,9 +112,8 @@ abstract class QueryCalls extends UuidCalls {
    * Runs a query and fetches all of its rows as objects. Fails with {@code QueryException}, whose
    * message shows the location of the error.
    *
-   * <p>A query is considered read-only, and retried, if its text (including comments) contains none
-   * of INSERT, UPDATE, REPLACE, REMOVE and UPSERT. Other queries are not retried once they may have
-   * reached a server.
+   * <p>A query that writes is retried with an idempotency key, and applies once. A read whose
+   * cursor is lost runs again.
    *
    * @param <T> the row type
    * @param text the query in AQL
@@ -123,7 +123,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public <T> QueryResult<T> query(
+  default <T> QueryResult<T> query(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return query(text, new ClassReference<>(rowType), params, options);
   }
@@ -132,9 +132,8 @@ abstract class QueryCalls extends UuidCalls {
    * Runs a query and fetches all of its rows as objects. Fails with {@code QueryException}, whose
    * message shows the location of the error.
    *
-   * <p>A query is considered read-only, and retried, if its text (including comments) contains none
-   * of INSERT, UPDATE, REPLACE, REMOVE and UPSERT. Other queries are not retried once they may have
-   * reached a server.
+   * <p>A query that writes is retried with an idempotency key, and applies once. A read whose
+   * cursor is lost runs again.
    *
    * @param <T> the row type
    * @param text the query in AQL
@@ -144,7 +143,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to all rows
    * @return the rows
    */
-  public <T> QueryResult<T> query(
+  default <T> QueryResult<T> query(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.all(core(), text, rowType, params, options));
   }
@@ -156,7 +155,7 @@ abstract class QueryCalls extends UuidCalls {
    *     statements can use
    * @return the rows of the last statement
    */
-  public QueryResult<JsonNode> runScript(String text) {
+  default QueryResult<JsonNode> runScript(String text) {
     return runScript(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -172,7 +171,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public QueryResult<JsonNode> runScript(String text, Map<String, ?> params) {
+  default QueryResult<JsonNode> runScript(String text, Map<String, ?> params) {
     return runScript(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -185,7 +184,8 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public QueryResult<JsonNode> runScript(String text, Map<String, ?> params, QueryOptions options) {
+  default QueryResult<JsonNode> runScript(
+      String text, Map<String, ?> params, QueryOptions options) {
     return runScript(text, JsonNode.class, params, options);
   }
 
@@ -199,7 +199,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public <T> QueryResult<T> runScript(String text, Class<T> rowType, Map<String, ?> params) {
+  default <T> QueryResult<T> runScript(String text, Class<T> rowType, Map<String, ?> params) {
     return runScript(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -214,7 +214,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public <T> QueryResult<T> runScript(
+  default <T> QueryResult<T> runScript(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return runScript(text, new ClassReference<>(rowType), params, options);
   }
@@ -229,7 +229,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, which all statements share
    * @return the rows of the last statement
    */
-  public <T> QueryResult<T> runScript(
+  default <T> QueryResult<T> runScript(
       String text, TypeReference<T> rowType, Map<String, ?> params) {
     return runScript(text, rowType, params, QueryOptions.DEFAULT);
   }
@@ -249,7 +249,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of the script; it is always atomic and strongly consistent
    * @return the rows of the last statement
    */
-  public <T> QueryResult<T> runScript(
+  default <T> QueryResult<T> runScript(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.script(core(), text, rowType, params, options));
   }
@@ -260,7 +260,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param text the query in AQL
    * @return an iterator that the caller must close
    */
-  public RowIterator<JsonNode> stream(String text) {
+  default RowIterator<JsonNode> stream(String text) {
     return stream(text, JsonNode.class, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -271,7 +271,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public RowIterator<JsonNode> stream(String text, Map<String, ?> params) {
+  default RowIterator<JsonNode> stream(String text, Map<String, ?> params) {
     return stream(text, JsonNode.class, params, QueryOptions.DEFAULT);
   }
 
@@ -283,7 +283,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public RowIterator<JsonNode> stream(String text, Map<String, ?> params, QueryOptions options) {
+  default RowIterator<JsonNode> stream(String text, Map<String, ?> params, QueryOptions options) {
     return stream(text, JsonNode.class, params, options);
   }
 
@@ -295,7 +295,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param rowType the row type: a record, a bean, or a scalar such as {@code String}
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(String text, Class<T> rowType) {
+  default <T> RowIterator<T> stream(String text, Class<T> rowType) {
     return stream(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -307,7 +307,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param rowType a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(String text, TypeReference<T> rowType) {
+  default <T> RowIterator<T> stream(String text, TypeReference<T> rowType) {
     return stream(text, rowType, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -320,7 +320,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(String text, Class<T> rowType, Map<String, ?> params) {
+  default <T> RowIterator<T> stream(String text, Class<T> rowType, Map<String, ?> params) {
     return stream(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -333,7 +333,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(String text, TypeReference<T> rowType, Map<String, ?> params) {
+  default <T> RowIterator<T> stream(String text, TypeReference<T> rowType, Map<String, ?> params) {
     return stream(text, rowType, params, QueryOptions.DEFAULT);
   }
 
@@ -347,7 +347,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(
+  default <T> RowIterator<T> stream(
       String text, Class<T> rowType, Map<String, ?> params, QueryOptions options) {
     return stream(text, new ClassReference<>(rowType), params, options);
   }
@@ -362,7 +362,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query; the timeout applies to each page
    * @return an iterator that the caller must close
    */
-  public <T> RowIterator<T> stream(
+  default <T> RowIterator<T> stream(
       String text, TypeReference<T> rowType, Map<String, ?> params, QueryOptions options) {
     return new RowIterator<>(new Rows<>(core(), text, rowType, params, options), this::run);
   }
@@ -373,7 +373,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param text the query in AQL
    * @return the plan, with a human-readable rendering
    */
-  public QueryPlan explain(String text) {
+  default QueryPlan explain(String text) {
     return explain(text, Map.of(), QueryOptions.DEFAULT);
   }
 
@@ -384,7 +384,7 @@ abstract class QueryCalls extends UuidCalls {
    * @param params the bind parameters, as for {@link #query}
    * @return the plan, with a human-readable rendering
    */
-  public QueryPlan explain(String text, Map<String, ?> params) {
+  default QueryPlan explain(String text, Map<String, ?> params) {
     return explain(text, params, QueryOptions.DEFAULT);
   }
 
@@ -397,7 +397,15 @@ abstract class QueryCalls extends UuidCalls {
    * @param options the options of this query
    * @return the plan, with a human-readable rendering
    */
-  public QueryPlan explain(String text, Map<String, ?> params, QueryOptions options) {
+  default QueryPlan explain(String text, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.explain(core(), text, params, options));
+  }
+
+  private Core core() {
+    return ((ThemisClient) this).runner.core;
+  }
+
+  private <T> T run(Supplier<Step<T>> flow) {
+    return ((ThemisClient) this).runner.run(flow);
   }
 }

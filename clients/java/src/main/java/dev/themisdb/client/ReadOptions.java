@@ -32,15 +32,6 @@ public final class ReadOptions {
     return new Builder();
   }
 
-  /** Returns a copy with the given namespace. */
-  ReadOptions within(String targetNamespace) {
-    Builder copy = builder().namespace(targetNamespace);
-    copy.timeout = timeout;
-    copy.consistency = consistency;
-    copy.maxLag = maxLag;
-    return copy.build();
-  }
-
   /**
    * Reads from any replica, regardless of lag.
    *

@@ -21,7 +21,7 @@ import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.ContainerSerializer;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.StaticListSerializerBase;
-import dev.themisdb.client.core.DefaultMapper;
+import dev.themisdb.client.core.ValueEncoding;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
@@ -123,7 +123,7 @@ public final class RecordSchema {
    * @return a JSON Schema
    */
   public static ObjectNode of(Class<? extends Record> type) {
-    return of(type, DefaultMapper.create());
+    return derive(type, ValueEncoding.mapper(null));
   }
 
   /**
@@ -133,7 +133,7 @@ public final class RecordSchema {
    * @return a JSON Schema
    */
   public static ObjectNode of(TypeReference<? extends Record> type) {
-    return of(type.getType(), DefaultMapper.create());
+    return derive(type.getType(), ValueEncoding.mapper(null));
   }
 
   /**
@@ -144,6 +144,10 @@ public final class RecordSchema {
    * @return a JSON Schema
    */
   public static ObjectNode of(Type type, ObjectMapper mapper) {
+    return derive(type, ValueEncoding.mapper(mapper));
+  }
+
+  private static ObjectNode derive(Type type, ObjectMapper mapper) {
     JavaType record = mapper.constructType(type);
     if (!record.isRecordType()) {
       throw new ConfigurationException("type must be a record, got " + type.getTypeName());

@@ -67,7 +67,8 @@ public final class SetSchemaOptions {
                           key.references(),
                           key.referencedFields(),
                           OnDelete.of(key.onDelete()),
-                          key.name()))
+                          key.name(),
+                          null))
               .toList();
     }
     return builder;

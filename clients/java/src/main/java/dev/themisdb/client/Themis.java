@@ -164,14 +164,14 @@ public final class Themis {
       ClientBuilder<C> client,
       BiFunction<C, Runnable, D> wrap) {
     boolean isLocal = PATH.matcher(target).lookingAt();
-    options.applyTo(client.forConnect(isLocal));
+    options.applyTo(client);
     if (!isLocal) {
       ConnectionUrl.apply(target, options, client);
       return wrap.apply(client.build(), () -> {});
     }
     LocalAttachment node = LocalAttachment.open(Path.of(target));
     try {
-      return wrap.apply(client.endpoints(node.url()).build(), node::close);
+      return wrap.apply(client.local().endpoints(node.url()).build(), node::close);
     } catch (RuntimeException e) {
       node.close();
       throw e;
@@ -179,7 +179,6 @@ public final class Themis {
   }
 
   private static Database database(ThemisClient client, Runnable release) {
-    client.core().retryQueries();
     return new Database(
         client,
         () -> {
@@ -192,12 +191,11 @@ public final class Themis {
   }
 
   private static AsyncDatabase asyncDatabase(AsyncThemisClient client, Runnable release) {
-    client.core().retryQueries();
     return new AsyncDatabase(
         client,
         () -> {
           try (client) {
-            client.awaitStartedCalls();
+            client.runner.awaitStartedCalls();
           } finally {
             release.run();
           }

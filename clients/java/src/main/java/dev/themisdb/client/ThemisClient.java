@@ -3,40 +3,41 @@ package dev.themisdb.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.themisdb.client.core.CallDefaults;
 import dev.themisdb.client.core.ChangeReader;
-import dev.themisdb.client.core.CollectionRef;
-import dev.themisdb.client.core.Core;
-import dev.themisdb.client.core.Options;
-import dev.themisdb.client.core.Step;
-import dev.themisdb.client.core.SyncDriver;
+import dev.themisdb.client.core.ClassReference;
+import dev.themisdb.client.core.ClusterFlows;
+import dev.themisdb.client.core.CollectionFlows;
+import dev.themisdb.client.core.PointsFlows;
 import dev.themisdb.client.core.TransactionAttempt;
-import dev.themisdb.client.generated.Model;
+import dev.themisdb.client.generated.SeriesFound;
+import dev.themisdb.client.generated.Topology;
 import dev.themisdb.client.transport.Endpoint;
-import dev.themisdb.client.transport.Transport;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * A blocking, thread-safe ThemisDB client.
+ * A thread-safe client with one method for each operation of the API. The calls of {@link
+ * ThemisClient} block, and those of {@link AsyncThemisClient} return futures.
  *
  * <p>Share one client per process and close it when done; it holds the connections, the topology
  * and the retry budget. Each call has a timeout that includes retries, and fails with an exception
- * from {@link dev.themisdb.client.errors}. {@link AsyncThemisClient} is the asynchronous
- * equivalent.
+ * from {@link dev.themisdb.client.errors}.
  *
  * <p>The client's session guarantees read-your-writes and monotonic reads on any replica, unless
  * disabled with {@link ClientBuilder#sessions}. Use {@link #sessionToken} to pass it to another
  * client.
  *
  * <p>Interrupting a waiting thread aborts its request: the call throws {@link
- * dev.themisdb.client.errors.CallInterruptedException} with the interrupt flag set.
+ * dev.themisdb.client.errors.CallInterruptedException} with the interrupt flag set. Cancelling or
+ * completing a future aborts its requests too. Futures complete on the SDK's threads, so run
+ * blocking callbacks on your own executor.
  */
-public final class ThemisClient extends QueryCalls implements AutoCloseable {
+public final class ThemisClient
+    implements AdminCalls, BatchCalls, OperationCalls, QueryCalls, UuidCalls, AutoCloseable {
 
-  private final Core core;
-  private final SyncDriver driver;
+  final FlowRunner runner;
 
   /**
    * Creates a client.
@@ -89,22 +90,11 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
   }
 
   private ThemisClient(ClientBuilder<ThemisClient> builder) {
-    this(builder.options(), builder.resolveTransport());
+    this(new FlowRunner(builder.options(), builder.resolveTransport()));
   }
 
-  private ThemisClient(Options options, Transport transport) {
-    this.core = new Core(options);
-    this.driver = new SyncDriver(core, transport);
-  }
-
-  private ThemisClient(ThemisClient shared, CallDefaults defaults) {
-    this.core = new Core(shared.core, defaults);
-    this.driver = shared.driver;
-  }
-
-  /** Returns a client with other defaults on the same connections. */
-  ThemisClient view(CallDefaults defaults) {
-    return new ThemisClient(this, defaults);
+  ThemisClient(FlowRunner runner) {
+    this.runner = runner;
   }
 
   /**
@@ -122,7 +112,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return their URLs
    */
   public List<String> endpoints() {
-    return core.options().endpoints().stream().map(Endpoint::url).toList();
+    return runner.core.options().endpoints().stream().map(Endpoint::url).toList();
   }
 
   /**
@@ -131,74 +121,82 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return its name
    */
   public String namespace() {
-    return core.options().namespace();
+    return runner.core.options().namespace();
   }
 
   /**
-   * Returns a collection handle without sending a request. The first write creates the collection
-   * if needed.
+   * Returns a collection of maps, without sending a request. The first write creates it.
    *
    * @param name the collection's name
-   * @return a handle that resolves the model itself; a new collection gets the client's default
-   *     model
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @return the collection
    */
-  public CollectionHandle collection(String name) {
-    return new CollectionHandle(this, new CollectionRef(defaultModel(), namespace(), name, true));
-  }
-
-  /** The model that a handle assumes until it has resolved the actual one. */
-  String defaultModel() {
-    String model = core.options().model();
-    return model == null ? "document" : model;
+  public DocumentCollection<Map<String, Object>> collection(String name) {
+    return collection(name, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a typed collection handle.
+   * Returns a collection of maps, with options.
+   *
+   * @param name the collection's name
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
+   */
+  public DocumentCollection<Map<String, Object>> collection(String name, HandleOptions options) {
+    return collection(name, new TypeReference<Map<String, Object>>() {}, options);
+  }
+
+  /**
+   * Returns a typed collection, without sending a request.
    *
    * @param <T> the document type
-   * @param name the collection name
+   * @param name the collection's name
    * @param type the document type
-   * @return the handle
+   * @return the collection
    */
-  public <T> TypedCollection<T> collection(String name, Class<T> type) {
-    return collection(name).as(type);
+  public <T> DocumentCollection<T> collection(String name, Class<T> type) {
+    return collection(name, type, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a collection handle with a generic document type, such as {@code Box<Line>}.
+   * Returns a typed collection, with options.
    *
    * @param <T> the document type
-   * @param name the collection name
+   * @param name the collection's name
    * @param type the document type
-   * @return the handle
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
    */
-  public <T> TypedCollection<T> collection(String name, TypeReference<T> type) {
-    return collection(name).as(type);
+  public <T> DocumentCollection<T> collection(String name, Class<T> type, HandleOptions options) {
+    return collection(name, ClassReference.ofDocument(type), options);
   }
 
   /**
-   * Returns a handle for a collection with a known model.
+   * Returns a collection of a generic type, such as {@code Box<Line>}.
    *
-   * @param model the model: relational, document, graph, vector or timeseries
+   * @param <T> the document type
    * @param name the collection's name
-   * @return its handle
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @param type the document type
+   * @return the collection
    */
-  public CollectionHandle collection(String model, String name) {
-    return new CollectionHandle(this, new CollectionRef(model, namespace(), name, false));
+  public <T> DocumentCollection<T> collection(String name, TypeReference<T> type) {
+    return collection(name, type, HandleOptions.DEFAULT);
   }
 
   /**
-   * Returns a handle for a collection with a known model.
+   * Returns a collection of a generic type, with options.
    *
-   * @param model the model
+   * @param <T> the document type
    * @param name the collection's name
-   * @return its handle
-   * @throws dev.themisdb.client.errors.InvalidUrnException if the name is invalid
+   * @param type the document type
+   * @param options its namespace, and the model of a new collection
+   * @return the collection
    */
-  public CollectionHandle collection(Model model, String name) {
-    return collection(model.wire(), name);
+  public <T> DocumentCollection<T> collection(
+      String name, TypeReference<T> type, HandleOptions options) {
+    String namespace = options.namespace();
+    var scoped = namespace == null ? runner : runner.view(CallDefaults.ofNamespace(namespace));
+    var flows = new CollectionFlows<>(scoped.core, name, type, options.model());
+    return new DocumentCollection<>(flows, scoped);
   }
 
   /**
@@ -211,7 +209,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @param function the transaction body
    * @return the function's value
    */
-  public <T> T runTransaction(Function<Transaction, T> function) {
+  public <T> T runTransaction(Function<DatabaseTransaction, T> function) {
     return runTransaction(function, TransactionOptions.DEFAULT);
   }
 
@@ -224,8 +222,9 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @param options the limits
    * @return the function's value
    */
-  public <T> T runTransaction(Function<Transaction, T> function, TransactionOptions options) {
-    return Transaction.run(this, function, options);
+  public <T> T runTransaction(
+      Function<DatabaseTransaction, T> function, TransactionOptions options) {
+    return runner.transaction(function, options);
   }
 
   /**
@@ -233,8 +232,8 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    *
    * @return the transaction; nothing is written unless it is committed
    */
-  public Transaction transaction() {
-    return new Transaction(this, new TransactionAttempt(core, false, null), true);
+  public DatabaseTransaction transaction() {
+    return transaction(CascadeTiming.IMMEDIATE);
   }
 
   /**
@@ -243,8 +242,8 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @param cascades when its deletes cascade
    * @return the transaction; nothing is written unless it is committed
    */
-  public Transaction transaction(CascadeTiming cascades) {
-    return new Transaction(this, new TransactionAttempt(core, false, cascades), true);
+  public DatabaseTransaction transaction(CascadeTiming cascades) {
+    return runner.begin(new TransactionAttempt(runner.core, false, cascades));
   }
 
   /**
@@ -252,8 +251,8 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    *
    * @return the transaction; closing it releases the snapshot
    */
-  public Transaction readOnlyTransaction() {
-    return new Transaction(this, new TransactionAttempt(core, true, null), true);
+  public DatabaseTransaction readOnlyTransaction() {
+    return runner.begin(new TransactionAttempt(runner.core, true, CascadeTiming.IMMEDIATE));
   }
 
   /**
@@ -262,7 +261,7 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return the token; empty if the session is empty or disabled
    */
   public String sessionToken() {
-    return core.sessionToken();
+    return runner.core.sessionToken();
   }
 
   /**
@@ -273,21 +272,22 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    *     are disabled
    */
   public void mergeSession(String token) {
-    core.mergeSession(token);
+    runner.core.mergeSession(token);
   }
 
   /** Resets the session. */
   public void forgetSession() {
-    core.forgetSession();
+    runner.core.forgetSession();
   }
 
   /**
-   * Stops the background refresh and releases connections. Later calls fail, and in-flight calls
-   * send no further requests. A client with a password first waits up to two seconds to log out.
+   * Stops the background refresh and releases connections. Later calls fail. Requests that are
+   * queued or in flight complete, but are not retried. A client with a password first waits up to
+   * two seconds to log out.
    */
   @Override
   public void close() {
-    driver.close();
+    runner.close();
   }
 
   /**
@@ -303,7 +303,8 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
   /**
    * The changes to a collection: at least once, and in order for each entity. A put that was
    * overwritten before it is read is skipped in favor of the later change, unless the collection
-   * has the option {@code changeImages}. The first request is sent at once.
+   * has the option {@code changeImages}. A blocking feed sends its first request at once, and an
+   * asynchronous one when it is opened or read.
    *
    * @param collection the collection
    * @param options the start position and filters
@@ -322,21 +323,232 @@ public final class ThemisClient extends QueryCalls implements AutoCloseable {
    * @return the feed
    */
   public ChangeFeed changes(List<String> collections, ChangeFeedOptions options) {
-    return new ChangeFeed(this, new ChangeReader(core, collections, options));
+    return new ChangeFeed(runner, new ChangeReader(runner.core, collections, options));
   }
 
-  @Override
-  Core core() {
-    return core;
+  /**
+   * Fetches a node's current view of the nodes, shards and token table.
+   *
+   * @return the topology
+   */
+  public Topology topology() {
+    return topology(CallOptions.DEFAULT);
   }
 
-  @Override
-  <T> T run(Supplier<Step<T>> flow) {
-    return driver.run(flow);
+  /**
+   * Fetches a node's current view of the nodes, shards and token table.
+   *
+   * @param options the call options
+   * @return the topology
+   */
+  public Topology topology(CallOptions options) {
+    return runner.run(() -> ClusterFlows.topology(runner.core, options));
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @return the health of an arbitrary node
+   */
+  public NodeHealth health() {
+    return health(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @param options the call options
+   * @return the health of an arbitrary node
+   */
+  public NodeHealth health(CallOptions options) {
+    return runner.run(() -> ClusterFlows.health(runner.core, null, options));
+  }
+
+  /**
+   * Checks whether a node is ready. An unready or unreachable node is reported, not thrown.
+   *
+   * @param endpoint the node's URL
+   * @param options the call options
+   * @return the node's health
+   */
+  public NodeHealth health(String endpoint, CallOptions options) {
+    return runner.run(() -> ClusterFlows.health(runner.core, endpoint, options));
+  }
+
+  /**
+   * Reads the metrics of one node.
+   *
+   * @return Prometheus' text format
+   */
+  public String metrics() {
+    return metrics(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Reads the metrics of one node.
+   *
+   * @param options the call options
+   * @return Prometheus' text format
+   */
+  public String metrics(CallOptions options) {
+    return runner.run(() -> ClusterFlows.metrics(runner.core, options));
+  }
+
+  /**
+   * Appends points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and its fields
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String collection, Map<String, String> tags, List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points to a time series.
+   *
+   * <p>The series and the collection are created on first write. Points may arrive late and in any
+   * order. The last value wins for each series, time and field, so appending is idempotent. Large
+   * inputs are split into several requests; if one fails, the earlier ones remain written.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and fields. A time is a temporal value
+   *     such as {@code Instant}, epoch milliseconds, or an ISO 8601 string; a field is a number,
+   *     string or boolean
+   * @param options the call options; the timeout applies to all points
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String collection,
+      Map<String, String> tags,
+      List<? extends Map<String, ?>> points,
+      CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, points, options));
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String collection, List<String> tags, List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @param options the call options; the timeout applies to all points
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String collection,
+      List<String> tags,
+      List<? extends Map<String, ?>> points,
+      CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, points, options));
+  }
+
+  /**
+   * Appends points to a time series in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param points the points, each with its {@code time} and its fields
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String namespace,
+      String collection,
+      Map<String, String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Appends points to the time series identified by their tag fields, in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param tags the names of the fields that are tags
+   * @param points the points, each with its {@code time}, its tags and its fields
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String namespace,
+      String collection,
+      List<String> tags,
+      List<? extends Map<String, ?>> points) {
+    return appendPoints(collection, tags, points, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads all points of a collection in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @return the series that have points, each once
+   */
+  public List<SeriesFound> queryPoints(String namespace, String collection) {
+    return queryPoints(collection, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Reads points, or aggregates over time windows, in the given namespace.
+   *
+   * @param namespace the namespace
+   * @param collection a collection of model timeseries
+   * @param arguments the filters and windows
+   * @return the series that have points, each once
+   */
+  public List<SeriesFound> queryPoints(
+      String namespace, String collection, QueryPointsOptions arguments) {
+    return queryPoints(collection, arguments, CallOptions.DEFAULT.within(namespace));
+  }
+
+  /**
+   * Appends columnar points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of equal length
+   * @return the number of points appended
+   */
+  public long appendPoints(String collection, Map<String, String> tags, Map<String, ?> columns) {
+    return appendPoints(collection, tags, columns, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Appends columnar points to a time series.
+   *
+   * @param collection a collection of model timeseries
+   * @param tags the tags that identify the series
+   * @param columns {@code time} and each field, as arrays (such as {@code long[]} and {@code
+   *     double[]}) or lists of equal length
+   * @param options the call options
+   * @return the number of points appended
+   */
+  public long appendPoints(
+      String collection, Map<String, String> tags, Map<String, ?> columns, CallOptions options) {
+    return runner.run(() -> PointsFlows.append(runner.core, collection, tags, columns, options));
   }
 
   @Override
   public String toString() {
-    return "ThemisClient[" + String.join(", ", endpoints()) + ", namespace " + namespace() + "]";
+    String urls = String.join(", ", endpoints());
+    return "ThemisClient[" + urls + ", namespace " + namespace() + "]";
   }
 }

@@ -3,6 +3,7 @@ package dev.themisdb.client;
 import dev.themisdb.client.core.Checks;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,16 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param maxElapsed the time after which no new run begins; null for the client's timeout
  * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write, and
  *     never conflicts
- * @param cascades when deletes cascade; null for no choice
+ * @param cascades when deletes cascade
  */
 public record TransactionOptions(
-    int maxAttempts,
-    @Nullable Duration maxElapsed,
-    boolean readOnly,
-    @Nullable CascadeTiming cascades) {
+    int maxAttempts, @Nullable Duration maxElapsed, boolean readOnly, CascadeTiming cascades) {
 
   /** Only the client's timeout limits the runs. */
-  public static final TransactionOptions DEFAULT = new TransactionOptions(Integer.MAX_VALUE, null);
+  public static final TransactionOptions DEFAULT =
+      new TransactionOptions(Integer.MAX_VALUE, null, false, CascadeTiming.IMMEDIATE);
 
   /** A read-only transaction. */
   public static final TransactionOptions READ_ONLY = DEFAULT.withReadOnly(true);
@@ -33,37 +32,17 @@ public record TransactionOptions(
    * @param maxElapsed the time after which no new run begins; null for the client's timeout
    * @param readOnly whether it reads one snapshot, taken at the first read; then it cannot write,
    *     and never conflicts
-   * @param cascades when deletes cascade; null for no choice
+   * @param cascades when deletes cascade
    * @throws ConfigurationException if an argument is out of range
    */
   public TransactionOptions {
     if (maxAttempts < 1) {
       throw new ConfigurationException("maxAttempts must be at least 1, got " + maxAttempts);
     }
+    Objects.requireNonNull(cascades, "cascades");
     if (maxElapsed != null) {
       Checks.timeout(maxElapsed);
     }
-  }
-
-  /**
-   * The limits of a transaction that may write.
-   *
-   * @param maxAttempts the maximum number of runs
-   * @param maxElapsed the time after which no new run begins; null for the client's timeout
-   */
-  public TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed) {
-    this(maxAttempts, maxElapsed, false);
-  }
-
-  /**
-   * Options without a cascade timing.
-   *
-   * @param maxAttempts the maximum number of runs
-   * @param maxElapsed the time after which no new run begins; null for the client's timeout
-   * @param readOnly whether it reads one snapshot
-   */
-  public TransactionOptions(int maxAttempts, @Nullable Duration maxElapsed, boolean readOnly) {
-    this(maxAttempts, maxElapsed, readOnly, null);
   }
 
   /**

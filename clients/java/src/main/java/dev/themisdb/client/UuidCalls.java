@@ -1,4 +1,4 @@
-// Generated from ReadCalls and WriteCalls by `python -m tools.codegen`: do not edit.
+// Generated from EntityCalls by `python -m tools.codegen`: do not edit.
 
 package dev.themisdb.client;
 
@@ -9,9 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Overloads that take the key as a UUID. */
-abstract class UuidCalls extends WriteCalls {
-
-  UuidCalls() {}
+public sealed interface UuidCalls extends EntityCalls permits ThemisClient {
 
   /**
    * Reads a document.
@@ -21,7 +19,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the document, or empty if it does not exist
    */
-  public Optional<ObjectNode> get(String model, String collection, UUID key) {
+  default Optional<ObjectNode> get(String model, String collection, UUID key) {
     return get(model, collection, key.toString());
   }
 
@@ -34,7 +32,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the document, or empty if it does not exist
    */
-  public Optional<ObjectNode> get(String model, String collection, UUID key, ReadOptions options) {
+  default Optional<ObjectNode> get(String model, String collection, UUID key, ReadOptions options) {
     return get(model, collection, key.toString(), options);
   }
 
@@ -46,7 +44,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the document, or empty if it does not exist
    */
-  public Optional<ObjectNode> get(Model model, String collection, UUID key) {
+  default Optional<ObjectNode> get(Model model, String collection, UUID key) {
     return get(model, collection, key.toString());
   }
 
@@ -59,7 +57,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the document, or empty if it does not exist
    */
-  public Optional<ObjectNode> get(Model model, String collection, UUID key, ReadOptions options) {
+  default Optional<ObjectNode> get(Model model, String collection, UUID key, ReadOptions options) {
     return get(model, collection, key.toString(), options);
   }
 
@@ -73,7 +71,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param type the document type
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(String model, String collection, UUID key, Class<T> type) {
+  default <T> Optional<T> get(String model, String collection, UUID key, Class<T> type) {
     return get(model, collection, key.toString(), type);
   }
 
@@ -87,7 +85,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param type a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(String model, String collection, UUID key, TypeReference<T> type) {
+  default <T> Optional<T> get(String model, String collection, UUID key, TypeReference<T> type) {
     return get(model, collection, key.toString(), type);
   }
 
@@ -102,7 +100,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(
+  default <T> Optional<T> get(
       String model, String collection, UUID key, Class<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -118,7 +116,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(
+  default <T> Optional<T> get(
       String model, String collection, UUID key, TypeReference<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -133,7 +131,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param type the document type
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(Model model, String collection, UUID key, Class<T> type) {
+  default <T> Optional<T> get(Model model, String collection, UUID key, Class<T> type) {
     return get(model, collection, key.toString(), type);
   }
 
@@ -147,7 +145,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param type a generic type, such as {@code new TypeReference<Box<Line>>() {}}
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(Model model, String collection, UUID key, TypeReference<T> type) {
+  default <T> Optional<T> get(Model model, String collection, UUID key, TypeReference<T> type) {
     return get(model, collection, key.toString(), type);
   }
 
@@ -162,7 +160,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(
+  default <T> Optional<T> get(
       Model model, String collection, UUID key, Class<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -178,7 +176,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the object, or empty if it does not exist
    */
-  public <T> Optional<T> get(
+  default <T> Optional<T> get(
       Model model, String collection, UUID key, TypeReference<T> type, ReadOptions options) {
     return get(model, collection, key.toString(), type, options);
   }
@@ -191,7 +189,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the entity, or empty if it does not exist
    */
-  public Optional<Entity> getEntity(String model, String collection, UUID key) {
+  default Optional<Entity> getEntity(String model, String collection, UUID key) {
     return getEntity(model, collection, key.toString());
   }
 
@@ -204,7 +202,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the entity, or empty if it does not exist
    */
-  public Optional<Entity> getEntity(
+  default Optional<Entity> getEntity(
       String model, String collection, UUID key, ReadOptions options) {
     return getEntity(model, collection, key.toString(), options);
   }
@@ -217,7 +215,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the entity, or empty if it does not exist
    */
-  public Optional<Entity> getEntity(Model model, String collection, UUID key) {
+  default Optional<Entity> getEntity(Model model, String collection, UUID key) {
     return getEntity(model, collection, key.toString());
   }
 
@@ -230,7 +228,8 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the entity, or empty if it does not exist
    */
-  public Optional<Entity> getEntity(Model model, String collection, UUID key, ReadOptions options) {
+  default Optional<Entity> getEntity(
+      Model model, String collection, UUID key, ReadOptions options) {
     return getEntity(model, collection, key.toString(), options);
   }
 
@@ -243,7 +242,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param versions the versions that the caller already has
    * @return changed, not modified, or missing
    */
-  public ConditionalRead getEntityIfNoneMatch(
+  default ConditionalRead getEntityIfNoneMatch(
       String model, String collection, UUID key, VersionMatch versions) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions);
   }
@@ -258,7 +257,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return changed, not modified, or missing
    */
-  public ConditionalRead getEntityIfNoneMatch(
+  default ConditionalRead getEntityIfNoneMatch(
       String model, String collection, UUID key, VersionMatch versions, ReadOptions options) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions, options);
   }
@@ -272,7 +271,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param versions the versions that the caller already has
    * @return changed, not modified, or missing
    */
-  public ConditionalRead getEntityIfNoneMatch(
+  default ConditionalRead getEntityIfNoneMatch(
       Model model, String collection, UUID key, VersionMatch versions) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions);
   }
@@ -287,7 +286,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return changed, not modified, or missing
    */
-  public ConditionalRead getEntityIfNoneMatch(
+  default ConditionalRead getEntityIfNoneMatch(
       Model model, String collection, UUID key, VersionMatch versions, ReadOptions options) {
     return getEntityIfNoneMatch(model, collection, key.toString(), versions, options);
   }
@@ -300,7 +299,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return true if it exists
    */
-  public boolean exists(String model, String collection, UUID key) {
+  default boolean exists(String model, String collection, UUID key) {
     return exists(model, collection, key.toString());
   }
 
@@ -313,7 +312,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return true if it exists
    */
-  public boolean exists(String model, String collection, UUID key, ReadOptions options) {
+  default boolean exists(String model, String collection, UUID key, ReadOptions options) {
     return exists(model, collection, key.toString(), options);
   }
 
@@ -325,7 +324,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return true if it exists
    */
-  public boolean exists(Model model, String collection, UUID key) {
+  default boolean exists(Model model, String collection, UUID key) {
     return exists(model, collection, key.toString());
   }
 
@@ -338,7 +337,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return true if it exists
    */
-  public boolean exists(Model model, String collection, UUID key, ReadOptions options) {
+  default boolean exists(Model model, String collection, UUID key, ReadOptions options) {
     return exists(model, collection, key.toString(), options);
   }
 
@@ -353,7 +352,7 @@ abstract class UuidCalls extends WriteCalls {
    *     object
    * @return the write result
    */
-  public WriteResult put(String model, String collection, UUID key, Object document) {
+  default WriteResult put(String model, String collection, UUID key, Object document) {
     return put(model, collection, key.toString(), document);
   }
 
@@ -369,7 +368,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public WriteResult put(
+  default WriteResult put(
       String model, String collection, UUID key, Object document, WriteOptions options) {
     return put(model, collection, key.toString(), document, options);
   }
@@ -385,7 +384,7 @@ abstract class UuidCalls extends WriteCalls {
    *     object
    * @return the write result
    */
-  public WriteResult put(Model model, String collection, UUID key, Object document) {
+  default WriteResult put(Model model, String collection, UUID key, Object document) {
     return put(model, collection, key.toString(), document);
   }
 
@@ -401,7 +400,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public WriteResult put(
+  default WriteResult put(
       Model model, String collection, UUID key, Object document, WriteOptions options) {
     return put(model, collection, key.toString(), document, options);
   }
@@ -416,7 +415,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param changes the merge patch; a null value removes the field
    * @return the write result
    */
-  public WriteResult patch(String model, String collection, UUID key, Object changes) {
+  default WriteResult patch(String model, String collection, UUID key, Object changes) {
     return patch(model, collection, key.toString(), changes);
   }
 
@@ -431,7 +430,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public WriteResult patch(
+  default WriteResult patch(
       String model, String collection, UUID key, Object changes, WriteOptions options) {
     return patch(model, collection, key.toString(), changes, options);
   }
@@ -446,7 +445,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param changes the merge patch; a null value removes the field
    * @return the write result
    */
-  public WriteResult patch(Model model, String collection, UUID key, Object changes) {
+  default WriteResult patch(Model model, String collection, UUID key, Object changes) {
     return patch(model, collection, key.toString(), changes);
   }
 
@@ -461,7 +460,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result
    */
-  public WriteResult patch(
+  default WriteResult patch(
       Model model, String collection, UUID key, Object changes, WriteOptions options) {
     return patch(model, collection, key.toString(), changes, options);
   }
@@ -474,7 +473,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the write result, empty if the entity does not exist
    */
-  public Optional<WriteResult> delete(String model, String collection, UUID key) {
+  default Optional<WriteResult> delete(String model, String collection, UUID key) {
     return delete(model, collection, key.toString());
   }
 
@@ -487,7 +486,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result, empty if the entity does not exist
    */
-  public Optional<WriteResult> delete(
+  default Optional<WriteResult> delete(
       String model, String collection, UUID key, WriteOptions options) {
     return delete(model, collection, key.toString(), options);
   }
@@ -500,7 +499,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param key the entity's UUID
    * @return the write result, empty if the entity does not exist
    */
-  public Optional<WriteResult> delete(Model model, String collection, UUID key) {
+  default Optional<WriteResult> delete(Model model, String collection, UUID key) {
     return delete(model, collection, key.toString());
   }
 
@@ -513,7 +512,7 @@ abstract class UuidCalls extends WriteCalls {
    * @param options the call options
    * @return the write result, empty if the entity does not exist
    */
-  public Optional<WriteResult> delete(
+  default Optional<WriteResult> delete(
       Model model, String collection, UUID key, WriteOptions options) {
     return delete(model, collection, key.toString(), options);
   }

@@ -40,17 +40,6 @@ public final class WriteOptions {
     return new Builder();
   }
 
-  /** Returns a copy with the given namespace. */
-  WriteOptions within(String targetNamespace) {
-    Builder copy = builder().namespace(targetNamespace);
-    copy.timeout = timeout;
-    copy.ifMatch = ifMatch;
-    copy.ifAbsent = ifAbsent;
-    copy.idempotencyKey = idempotencyKey;
-    copy.withoutKey = withoutKey;
-    return copy.build();
-  }
-
   /**
    * Writes only if the entity has this version.
    *

@@ -15,18 +15,6 @@ public record WriteResult(
     Urn urn, long version, @Nullable Boolean created, boolean replayed, @Nullable String name) {
 
   /**
-   * Creates a result for an entity addressed by UUID.
-   *
-   * @param urn the entity's URN
-   * @param version the version of the write
-   * @param created whether the entity is new, or null if not reported
-   * @param replayed whether the result was replayed for a repeated idempotency key
-   */
-  public WriteResult(Urn urn, long version, @Nullable Boolean created, boolean replayed) {
-    this(urn, version, created, replayed, null);
-  }
-
-  /**
    * Returns the key that the call used.
    *
    * @return its name, or else its UUID

@@ -1,11 +1,12 @@
 /**
- * The ThemisDB Java SDK. The blocking {@link dev.themisdb.client.ThemisClient} and the future-based
- * {@link dev.themisdb.client.AsyncThemisClient} have the same methods.
+ * The ThemisDB Java SDK. Start with {@link dev.themisdb.client.Themis}. {@link
+ * dev.themisdb.client.ThemisClient} has one method for each operation of the API. The classes that
+ * begin with {@code Async} have the same methods, and return futures.
  *
  * <pre>{@code
- * try (ThemisClient client = ThemisClient.builder().endpoints("http://127.0.0.1:8080").build()) {
- *   client.put("document", "users", uuid, Map.of("name", "Alice"));
- *   System.out.println(client.get("document", "users", uuid));
+ * try (Database db = Themis.connect("http://127.0.0.1:8080")) {
+ *   db.collection("users").put("alice", Map.of("name", "Alice"));
+ *   System.out.println(db.collection("users").get("alice"));
  * }
  * }</pre>
  */

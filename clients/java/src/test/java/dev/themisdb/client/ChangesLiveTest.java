@@ -26,9 +26,9 @@ class ChangesLiveTest {
     try (LiveNode node = LiveNode.start();
         AsyncThemisClient client =
             AsyncThemisClient.builder().endpoints(node.endpoint()).namespace(namespace).build()) {
-      AsyncCollectionHandle users = client.collection("users");
+      var users = client.collection("users");
       users.put("alice", Map.of()).join();
-      AsyncChangeFeed feed = users.changes().open().join();
+      AsyncChangeFeed feed = client.changes("users").open().join();
       assertTrue(feed.next().cancel(true));
       users.delete("alice").join();
 

@@ -1,11 +1,9 @@
 package dev.themisdb.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.InvalidUrnException;
 import dev.themisdb.client.errors.PreconditionFailedException;
@@ -15,7 +13,6 @@ import dev.themisdb.client.testing.Responses;
 import dev.themisdb.client.transport.Request;
 import dev.themisdb.client.transport.Response;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,35 +31,9 @@ class CollectionHandleTest {
       ThemisClient.builder().endpoints("http://fake").transport(transport).build();
 
   private static Response answer(Request request) {
-    if (request.target().contains("nothing")) {
-      return Responses.problem(404, "collection_not_found", false);
-    }
-    if (request.target().contains("/count")) {
-      return Responses.json(200, Map.of("count", 7, "shards", List.of()));
-    }
-    if (request.target().contains("/entities?")) {
-      return Responses.json(200, Map.of("items", List.of(listed(ALICE, "alice"), listed(ID, ""))));
-    }
     return request.method().equals("GET")
         ? Responses.json(200, Map.of("name", "Alice", "age", 30), Map.of("ETag", "\"5\""))
         : Responses.json(201, Map.of("version", 5));
-  }
-
-  private static Map<String, Object> listed(Object uuid, String name) {
-    Map<String, Object> item =
-        Map.of(
-            "urn",
-            "urn:themis:document:default:users:" + uuid,
-            "version",
-            5,
-            "doc",
-            Map.of("n", 1));
-    if (name.isEmpty()) {
-      return item;
-    }
-    Map<String, Object> named = new java.util.HashMap<>(item);
-    named.put("name", name);
-    return named;
   }
 
   private String sent(int number) {
@@ -73,13 +44,14 @@ class CollectionHandleTest {
 
   @Test
   void callsTargetHandlesCollection() {
-    CollectionHandle users = client.collection(Model.RELATIONAL, "users").in("shop");
-    assertEquals("CollectionHandle[relational shop/users]", users.toString());
+    HandleOptions options = HandleOptions.DEFAULT.withModel(Model.RELATIONAL).withNamespace("shop");
+    var users = client.collection("users", User.class, options);
     users.put("alice", new User("Alice", 30));
-    assertEquals(new User("Alice", 30), users.get(ID, User.class).orElseThrow());
+    assertEquals(new User("Alice", 30), users.get(ID).orElseThrow());
     users.patch(ID, Map.of("age", 31), WriteOptions.ifVersion(5));
-    assertTrue(users.delete("alice").isPresent());
-    assertEquals(7, users.count());
+    assertTrue(users.delete("alice"));
+    assertEquals(
+        5, users.getEntityIfNoneMatch(ID, VersionMatch.of(4)).entity().orElseThrow().version());
 
     String entity = "/entity/urn:themis:relational:shop:users:";
     assertEquals("PUT " + entity + ALICE + "?name=alice {\"name\":\"Alice\",\"age\":30}", sent(0));
@@ -87,28 +59,29 @@ class CollectionHandleTest {
     assertEquals("PATCH " + entity + ID + " {\"age\":31}", sent(2));
     assertEquals("\"5\"", transport.requests().get(2).headers().get("If-Match"));
     assertEquals("DELETE " + entity + ALICE + " ", sent(3));
-    assertEquals("GET /namespaces/shop/collections/users/count ", sent(4));
+    assertEquals("GET " + entity + ID + " ", sent(4));
+    assertEquals("\"4\"", transport.requests().get(4).headers().get("If-None-Match"));
   }
 
   @Test
   void systemAttributesAreStrippedOnWrite() {
-    CollectionHandle users = client.collection("users");
+    var users = client.collection("users");
     Map<String, Object> read = Map.of("_key", "alice", "_id", "users/alice", "_rev", "5", "n", 1);
     users.put("alice", read);
     users.patch("users/alice", read);
     for (int i = 0; i < 2; i++) {
       assertTrue(sent(i).endsWith(" {\"n\":1}"), sent(i));
     }
-    assertThrows(ConfigurationException.class, () -> users.put("bob", read));
-    assertEquals(2, transport.requests().size());
+    users.put("bob", read);
+    assertTrue(sent(2).endsWith("?name=bob {\"n\":1}"), sent(2));
   }
 
   @Test
   void insertUsesDocumentKey() {
-    CollectionHandle users = client.collection("users");
-    assertEquals("alice", users.insert(Map.of("_key", "alice")));
-    assertEquals("bob", users.insert(Map.of("_id", "users/bob", "_rev", "1")));
-    String made = users.insert(Map.of("about", "_key"));
+    var users = client.collection("users");
+    assertEquals("alice", users.insert(Map.of("_key", "alice")).key());
+    assertEquals("bob", users.insert(Map.of("_id", "users/bob", "_rev", "1")).key());
+    String made = users.insert(Map.of("about", "_key")).key();
     assertEquals(made, UUID.fromString(made).toString());
     assertTrue(sent(0).endsWith(ALICE + "?name=alice {}"), sent(0));
     assertTrue(sent(2).endsWith(made + " {\"about\":\"_key\"}"), sent(2));
@@ -137,30 +110,9 @@ class CollectionHandleTest {
   }
 
   @Test
-  void iterationIncludesKeys() {
-    List<String> found = new ArrayList<>();
-    for (ObjectNode user : client.collection("users")) {
-      found.add(user.toString());
-    }
-    List<String> expected =
-        List.of("{\"_key\":\"alice\",\"n\":1}", "{\"_key\":\"" + ID + "\",\"n\":1}");
-    assertEquals(expected, found);
-    assertEquals(2, client.collection("users").stream().count());
-
-    List<String> later = new ArrayList<>();
-    try (AsyncThemisClient other =
-        AsyncThemisClient.builder().endpoints("http://fake").transport(transport).build()) {
-      other.collection("users").forEach(user -> later.add(user.toString())).join();
-      assertEquals(7, other.collection("users").count().join());
-    }
-    assertEquals(expected, later);
-  }
-
-  @Test
-  void missingCollectionIsEmpty() {
-    assertEquals(0, client.collection("nothing").count());
-    assertFalse(client.collection("nothing").iterator().hasNext());
+  void invalidNamesAreRefused() {
     assertThrows(InvalidUrnException.class, () -> client.collection("no such"));
-    assertThrows(InvalidUrnException.class, () -> client.collection("table", "users"));
+    HandleOptions elsewhere = HandleOptions.DEFAULT.withNamespace("no such");
+    assertThrows(ConfigurationException.class, () -> client.collection("users", elsewhere));
   }
 }

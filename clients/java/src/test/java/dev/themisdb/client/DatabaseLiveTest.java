@@ -271,7 +271,7 @@ class DatabaseLiveTest {
     parents.put("p", Map.of());
     db.admin().createCollection("children", "document");
     var reference =
-        new ForeignKeyDefinition(List.of("parent"), "parents", null, OnDelete.CASCADE, null);
+        new ForeignKeyDefinition(List.of("parent"), "parents", null, OnDelete.CASCADE, null, null);
     ObjectNode schema =
         new ObjectMapper()
             .readValue(

@@ -67,20 +67,20 @@ class DocumentsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "9007199254740993",
-        "-9223372036854775808",
-        "18446744073709551615",
-        "0",
-        "-1",
-        "123456789012345678901234567890"
-      })
+      strings = {"9007199254740993", "-9223372036854775808", "18446744073709551615", "0", "-1"})
   void integersKeepAllTheirDigits(String digits) {
     ObjectNode found = read("{\"n\":" + digits + "}");
     assertTrue(found.get("n").isIntegralNumber());
     assertEquals(new BigInteger(digits), found.get("n").bigIntegerValue());
     assertEquals("{\"n\":" + digits + "}", written(found));
     assertEquals("{\"n\":" + digits + "}", written(Map.of("n", new BigInteger(digits))));
+  }
+
+  @Test
+  void anIntegerBeyond64BitsIsReadButNotWritten() {
+    BigInteger huge = new BigInteger("123456789012345678901234567890");
+    assertEquals(huge, read("{\"n\":" + huge + "}").get("n").bigIntegerValue());
+    assertThrows(EncodingException.class, () -> written(Map.of("n", huge)));
   }
 
   @ParameterizedTest
@@ -121,23 +121,31 @@ class DocumentsTest {
             new BigDecimal("12345678901234567.10"),
             Duration.ofMinutes(90),
             List.of(LocalTime.of(8, 30)));
-    String json =
+    String older =
         """
         {"id":"%s","day":"2026-12-01","paid":"2026-12-01T09:00:00Z","sent":"2026-12-01T10:00:00.5+01:00",\
         "total":12345678901234567.10,"took":"PT1H30M","calls":["08:30:00"]}\
         """
             .formatted(UUID_TEXT);
+    String json =
+        """
+        {"id":"%s","day":"2026-12-01","paid":"2026-12-01T09:00:00.000Z","sent":"2026-12-01T09:00:00.500Z",\
+        "total":12345678901234567.10,"took":5400,"calls":["08:30:00"]}\
+        """
+            .formatted(UUID_TEXT);
     assertEquals(json, written(order));
     try (ThemisClient client = client(answering(json))) {
+      assertEquals(json, written(client.get("document", "orders", id, Order.class).orElseThrow()));
+    }
+    try (ThemisClient client = client(answering(older))) {
       assertEquals(order, client.get("document", "orders", id, Order.class).orElseThrow());
     }
   }
 
   @Test
   @SuppressWarnings("JavaUtilDate") // applications still use Date
-  void legacyDatesStayEpochMillis() {
-    // Strings would not compare with the numbers that are already stored.
-    assertEquals("{\"at\":1000}", written(Map.of("at", new Date(1000))));
+  void aDateIsWrittenAsAnInstant() {
+    assertEquals("{\"at\":\"1970-01-01T00:00:01.000Z\"}", written(Map.of("at", new Date(1000))));
   }
 
   @Test

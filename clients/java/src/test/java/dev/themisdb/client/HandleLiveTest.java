@@ -12,16 +12,22 @@ import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.EntityNotFoundException;
 import dev.themisdb.client.errors.ModelMismatchException;
 import dev.themisdb.client.errors.PutManyException;
+import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.ForeignKeyDefinition;
+import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.generated.OnDelete;
+import dev.themisdb.client.generated.VectorMatch;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +36,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Handles against a real node: models, primary keys, names in results, arrays and datetimes. */
+/** Handles against a real node: models, primary keys, names in results, arrays and times. */
 @EnabledIf(value = "isPossible", disabledReason = "neither THEMIS_ENDPOINT nor themis-server")
 class HandleLiveTest {
 
@@ -38,11 +44,7 @@ class HandleLiveTest {
 
   private final String namespace = "ns-" + UUID.randomUUID().toString().substring(0, 8);
   private final ThemisClient client =
-      ThemisClient.builder()
-          .endpoints(node.endpoint())
-          .namespace(namespace)
-          .datetimes(DatetimeFormat.SORTABLE)
-          .build();
+      ThemisClient.builder().endpoints(node.endpoint()).namespace(namespace).build();
 
   static boolean isPossible() {
     return LiveNode.isPossible();
@@ -63,80 +65,153 @@ class HandleLiveTest {
     client.close();
   }
 
-  private CollectionHandle rows() {
+  private DocumentCollection<Map<String, Object>> rows() {
     return client.collection("rows");
   }
 
   @Test
   void firstCallResolvesModel() {
     Urn urn = client.put("relational", "rows", "a", Map.of("n", 1)).urn();
-    assertEquals(1, rows().get("a").orElseThrow().get("n").intValue());
+    assertEquals(1, rows().get("a").orElseThrow().get("n"));
     assertEquals("a", rows().getEntity(urn.toString()).orElseThrow().key());
-    assertTrue(rows().exists("a"));
-    BatchGetResult found = rows().batchGet(List.of("a", "z"));
+    assertEquals(
+        List.of(true, false),
+        rows().getMany(List.of("a", "z")).stream().map(Optional::isPresent).toList());
+    assertEquals(1, rows().putMany(List.of(Map.of("_key", "b"))));
+    assertEquals(1, rows().deleteMany(List.of("b", "z")));
+    BatchGetResult found = client.batchGet("relational", "rows", List.of("a", "z"));
     assertEquals(Set.of("a"), found.byKey().keySet());
     assertEquals(List.of("z"), found.missingKeys());
-    assertEquals("b", rows().batchPut(Map.of("b", Map.of())).ok().get(0).key());
-    assertEquals(List.of("z"), rows().batchDelete(List.of(DeleteEntry.of("z"))).missingKeys());
+    assertEquals(
+        "b", client.batchPut("relational", "rows", Map.of("b", Map.of())).ok().get(0).key());
+    assertEquals(
+        List.of("z"),
+        client.batchDelete("relational", "rows", List.of(DeleteEntry.of("z"))).missingKeys());
     var absent = assertThrows(EntityNotFoundException.class, () -> rows().patch("z", Map.of()));
     assertTrue(absent.getMessage().contains("rows/z"), absent.getMessage());
     var taken = assertThrows(DuplicateKeyException.class, () -> rows().insert(Map.of("_key", "a")));
     assertTrue(taken.getMessage().contains("rows/a already exists"), taken.getMessage());
-    CollectionHandle rows = rows();
-    assertEquals("a", rows.delete("a").orElseThrow().name());
-    assertEquals("relational", rows.model());
-    assertThrows(
-        ModelMismatchException.class, () -> client.collection("document", "rows").get("a"));
+    assertTrue(rows().delete("a"));
+    assertThrows(ModelMismatchException.class, () -> client.get("document", "rows", "a"));
+  }
+
+  @Test
+  void theChosenModelIsThatOfANewCollectionOnly() {
+    HandleOptions relational = HandleOptions.DEFAULT.withModel(Model.RELATIONAL);
+    rows().put("a", Map.of());
+    client.collection("rows", relational).put("b", Map.of());
+    client.collection("put", relational).put("a", Map.of());
+    client.collection("indexed", relational).createIndex(List.of("n"));
+    client.runTransaction(
+        tx -> tx.collection(client.collection("committed", relational)).put("a", Map.of()));
+    assertEquals(
+        List.of("document", "relational", "relational", "relational"),
+        Stream.of("rows", "put", "indexed", "committed")
+            .map(name -> client.getCollection(name).model())
+            .toList());
+  }
+
+  @Test
+  void aPlainClientOrdersTimesAndDurationsByValue() {
+    // As text with their own offsets and units, both would sort the other way round.
+    OffsetDateTime early = OffsetDateTime.parse("2026-03-01T21:00:00+09:00");
+    OffsetDateTime late = OffsetDateTime.parse("2026-03-01T13:00:00Z");
+    client.put("document", "rows", "a", Map.of("at", early, "took", Duration.ofSeconds(9)));
+    client.batchPut(
+        "document", "rows", Map.of("b", Map.of("at", late, "took", Duration.ofDays(2))));
+    Map.of("at", early, "took", Duration.ofMinutes(1))
+        .forEach(
+            (field, bound) -> {
+              String sorted = "FOR r IN rows SORT r." + field + " RETURN r._key";
+              assertEquals(List.of("a", "b"), client.query(sorted, String.class));
+              String above = "FOR r IN rows FILTER r." + field + " > @bound RETURN r._key";
+              assertEquals(List.of("b"), client.query(above, String.class, Map.of("bound", bound)));
+              assertEquals(
+                  List.of("b"),
+                  rows().find(Filters.gt(field, bound)).stream()
+                      .map(row -> row.get("_key"))
+                      .toList());
+            });
+  }
+
+  @Test
+  void aPlainClientsVectorFilterExcludesByTheElementsOfAnArray() {
+    float[] vector = {0, 1};
+    client.put("vector", "rows", "open", Map.of("embedding", vector, "tags", List.of("public")));
+    client.put(
+        "vector",
+        "rows",
+        "secret",
+        Map.of("embedding", vector, "tags", List.of("hr", "confidential")));
+    Map<String, Object> filter = Filters.nin("tags", List.of("confidential"));
+    var options =
+        VectorSearchOptions.builder()
+            .collection("rows")
+            .filter(new ObjectMapper().valueToTree(filter));
+    assertEquals(
+        List.of("open"),
+        client.vectorSearch(vector, options.build()).stream().map(VectorMatch::key).toList());
+    assertEquals(
+        List.of("open"),
+        rows().vectorSearch(vector, filter).stream().map(DocumentMatch::key).toList());
+    assertEquals(
+        2, client.vectorSearch(vector, options.arrayMatching(ArrayMatching.WHOLE).build()).size());
   }
 
   @Test
   void createSupportsExistOkAndWait() {
     CollectionSettings existOk = CollectionSettings.builder().existOk(true).build();
     assertEquals(
-        rows().create("relational", existOk),
+        client.createCollection("rows", "relational", existOk),
         client.createCollection("rows", "relational", existOk));
-    assertThrows(AlreadyExistsException.class, () -> rows().create("relational"));
-    assertThrows(ModelMismatchException.class, () -> rows().create("document", existOk));
+    assertThrows(AlreadyExistsException.class, () -> client.createCollection("rows", "relational"));
+    assertThrows(
+        ModelMismatchException.class, () -> client.createCollection("rows", "document", existOk));
     rows().put("a", Map.of("n", 1));
     CreateIndexOptions wait = CreateIndexOptions.builder().waitUntilReady(true).build();
-    assertEquals("ready", rows().createIndex(List.of("n"), wait).state());
+    assertEquals("ready", client.createIndex("rows", List.of("n"), wait).state());
   }
 
   @Test
   void schemaCanBeSetAsItWasRead() {
-    rows().create("relational");
-    var key = new ForeignKeyDefinition(List.of("up"), rows().name(), null, OnDelete.CASCADE, "k");
+    client.createCollection("rows", "relational");
+    var key =
+        new ForeignKeyDefinition(List.of("up"), rows().name(), null, OnDelete.CASCADE, "k", null);
     var checks = new ObjectMapper().createObjectNode().put("positive", "NEW.n > 0");
     var options = SetSchemaOptions.builder().checks(checks).foreignKeys(List.of(key)).build();
-    var first = rows().setSchema(checks.objectNode(), options);
-    var read = rows().getSchema();
-    var again = rows().setSchema(read.schema(), SetSchemaOptions.builder(read).build());
+    var first = client.setSchema("rows", checks.objectNode(), options);
+    var read = client.getSchema("rows");
+    var again = client.setSchema("rows", read.schema(), SetSchemaOptions.builder(read).build());
     assertEquals(first.foreignKeys(), again.foreignKeys());
     assertEquals(checks, again.checks());
   }
 
   @Test
   void putManyTakesTheKeysOfASequenceAndReplacesNoRow() {
-    rows().create("relational");
+    client.createCollection("rows", "relational");
     ObjectNode generated = new ObjectMapper().createObjectNode().put("id", "sequence:ids");
     var options = SetSchemaOptions.builder().primaryKey(List.of("id")).generated(generated).build();
-    rows().setSchema(generated.objectNode(), options);
-    var documents = List.of(Map.of("n", 1), Map.of("id", 3), Map.of("n", 2));
-    assertEquals(List.of("1", "3", "2"), rows().putMany(documents).keys());
+    client.setSchema("rows", generated.objectNode(), options);
+    List<Map<String, Object>> documents = List.of(Map.of("n", 1), Map.of("id", 3), Map.of("n", 2));
+    assertEquals(3, rows().putMany(documents));
+    assertEquals(
+        List.of("1:1", "2:2", "3:"),
+        client.query("FOR r IN rows SORT r.id RETURN CONCAT(r._key, ':', r.n)", String.class));
     assertThrows(PutManyException.class, () -> rows().putMany(List.of(Map.of("n", 3))));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void putManyDerivesPrimaryKeysAndLastWriteWins(boolean async) throws Exception {
-    rows().create("relational");
+    client.createCollection("rows", "relational");
     var schema =
         (ObjectNode)
             new ObjectMapper().readTree("{\"properties\":{\"shop\":{\"default\":\"main\"}}}");
-    rows().setSchema(schema, SetSchemaOptions.builder().primaryKey(List.of("shop", "id")).build());
+    client.setSchema(
+        "rows", schema, SetSchemaOptions.builder().primaryKey(List.of("shop", "id")).build());
     Map<String, Object> odd = Map.of("shop", "cafe\u0301,%", "id", 1L << 60, "n", -1);
     List<Map<String, Object>> documents = new ArrayList<>(List.of(odd));
-    List<String> keys = new ArrayList<>(List.of(rows().insert(odd)));
+    List<String> keys = new ArrayList<>(List.of(rows().insert(odd).key()));
     assertEquals(
         keys.get(0), assertThrows(DuplicateKeyException.class, () -> rows().insert(odd)).key());
     Map<String, Integer> last = new HashMap<>(Map.of(keys.get(0), -1));
@@ -150,12 +225,12 @@ class HandleLiveTest {
     }
     try (var other =
         AsyncThemisClient.builder().endpoints(node.endpoint()).namespace(namespace).build()) {
-      PutManyResult done =
+      long done =
           async ? other.collection("rows").putMany(documents).get() : rows().putMany(documents);
-      assertEquals(keys, done.keys());
+      assertEquals(keys.size(), done);
     }
     Map<String, Integer> stored = new HashMap<>();
-    rows().forEach(row -> stored.put(row.get("_key").textValue(), row.get("n").intValue()));
+    rows().iterate().forEach(row -> stored.put((String) row.get("_key"), (Integer) row.get("n")));
     assertEquals(last, stored);
     var refused =
         assertThrows(
@@ -170,12 +245,11 @@ class HandleLiveTest {
         .put(
             "a",
             Map.of("at", at, "price", new BigDecimal("19.90"), "embedding", new float[] {0, 1}));
-    assertEquals(
-        "2026-03-01T12:00:00.500000000Z", rows().get("a").orElseThrow().get("at").textValue());
+    assertEquals("2026-03-01T12:00:00.500Z", rows().get("a").orElseThrow().get("at"));
     String query = "FOR r IN rows FILTER r.at == @at && r.price < 100 RETURN @n";
     var found = client.query(query, Map.of("at", at.toInstant(), "n", new long[] {7}));
     assertEquals("[[7]]", List.copyOf(found).toString());
-    assertEquals("a", rows().vectorSearch(new float[] {0, 1}).get(0).key());
+    assertEquals("a", rows().vectorSearch(new float[] {0, 1}, Map.of()).get(0).key());
     assertThrows(
         EncodingException.class, () -> rows().put("b", Map.of("v", new float[] {Float.NaN})));
   }
@@ -183,10 +257,10 @@ class HandleLiveTest {
   @Test
   void pointsMayBeColumnsOfPrimitives() {
     double[] load = {0.5, Double.NaN, Double.NEGATIVE_INFINITY};
-    rows()
-        .appendPoints(
-            Map.of("host", "a"),
-            Map.of("time", new long[] {1, 2, 3}, "load", load, "n", new int[] {1, 2, 3}));
+    client.appendPoints(
+        "rows",
+        Map.of("host", "a"),
+        Map.of("time", new long[] {1, 2, 3}, "load", load, "n", new int[] {1, 2, 3}));
     var series = rows().queryPoints().get(0);
     assertEquals("[0.5,null,\"-Infinity\"]", series.values().get("load").toString());
     assertEquals(List.of("load"), series.infiniteFields());

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.testing.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,26 +49,26 @@ class LocalNodeTest {
       own.removeAll(before);
       assertFalse(own.isEmpty());
 
-      CollectionHandle users = db.collection("users");
+      var users = db.collection("users");
       assertEquals(0, users.count());
-      assertFalse(users.iterator().hasNext());
+      assertFalse(users.iterate().hasNext());
       assertEquals(
           3000,
-          users
-              .putMany(IntStream.range(0, 3000).mapToObj(n -> Map.of("_id", "user-" + n, "n", n)))
-              .written());
+          users.putMany(
+              IntStream.range(0, 3000)
+                  .mapToObj(n -> Map.<String, Object>of("_id", "user-" + n, "n", n))
+                  .toList()));
       assertEquals(3000, users.count());
-      assertEquals(17, users.get("user-17").orElseThrow().get("n").intValue());
-      users.put("user-17", users.stream().filter(u -> u.get("n").intValue() == 17).toList().get(0));
-      assertEquals("{\"n\":17}", users.get("user-17").orElseThrow().toString());
+      users.put("user-17", users.findOne(Map.of("n", 17)).orElseThrow());
+      assertEquals("{\"n\":17}", db.get("document", "users", "user-17").orElseThrow().toString());
       // Query rows can be written to another collection.
-      CollectionHandle copies = db.collection("copies");
       try (var rows = db.stream("FOR u IN users FILTER u.n < 5 RETURN u")) {
-        assertEquals(5, copies.putMany(rows).written());
+        assertEquals(5, db.collection("copies", JsonNode.class).putMany(rows));
       }
+      String firstFive = "FOR d IN @@c FILTER d.n < 5 SORT d.n RETURN [d._key, d.n]";
       assertEquals(
-          Set.copyOf(copies.stream().toList()),
-          users.stream().filter(u -> u.get("n").intValue() < 5).collect(Collectors.toSet()));
+          List.copyOf(db.query(firstFive, Map.of("@c", "users"))),
+          db.query(firstFive, Map.of("@c", "copies")));
     }
     try (ThemisClient db = new ThemisClient(url)) {
       assertFalse(db.health().live());

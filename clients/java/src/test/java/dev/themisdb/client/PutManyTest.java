@@ -103,20 +103,26 @@ class PutManyTest {
     public void close() {}
   }
 
-  private static PutManyResult put(String mode, Node node, Iterator<?> documents) {
+  private static long put(String mode, Node node, Iterator<?> source) {
+    Iterable<Object> documents = once(source);
     RetryPolicy never = RetryPolicy.DEFAULT.withRetriesMax(0);
     if (mode.equals("sync")) {
       try (ThemisClient client =
           ThemisClient.builder().endpoints("http://fake").transport(node).retry(never).build()) {
-        return client.collection("users").putMany(documents);
+        return client.collection("users", Object.class).putMany(documents);
       }
     }
     try (AsyncThemisClient client =
         AsyncThemisClient.builder().endpoints("http://fake").transport(node).retry(never).build()) {
-      return client.collection("users").putMany(documents).join();
+      return client.collection("users", Object.class).putMany(documents).join();
     } catch (CompletionException e) {
       throw (RuntimeException) e.getCause();
     }
+  }
+
+  @SuppressWarnings("unchecked") // an iterator only produces
+  private static Iterable<Object> once(Iterator<?> source) {
+    return () -> (Iterator<Object>) source;
   }
 
   private static Stream<Map<String, Object>> users(int count) {
@@ -136,9 +142,7 @@ class PutManyTest {
           four.countDown();
           four.await();
         };
-    PutManyResult done = put(mode, node, users(4500).iterator());
-    assertEquals("PutManyResult[4,500 written]", done.toString());
-    assertEquals(IntStream.range(0, 4500).mapToObj(n -> "user-" + n).toList(), done.keys());
+    assertEquals(4500, put(mode, node, users(4500).iterator()));
     assertEquals(List.of(500, 1000, 1000, 1000, 1000), node.sizes.stream().sorted().toList());
     assertTrue(node.documents.stream().noneMatch(item -> item.get("doc").has("_key")));
   }
@@ -167,7 +171,8 @@ class PutManyTest {
   void firstUnkeyedDocumentsPrecedeKeyedOnes(String mode) {
     Node node = new Node();
     List<Object> documents = List.of(Map.of(), Map.of("_key", "a"), Map.of(), Map.of("_key", "b"));
-    assertEquals("b", put(mode, node, documents.iterator()).keys().get(3));
+    assertEquals(4, put(mode, node, documents.iterator()));
+    assertEquals("b", node.documents.get(3).get("name").textValue());
     assertEquals(List.of(1, 3), node.sizes);
   }
 
@@ -213,7 +218,8 @@ class PutManyTest {
     Node node = new Node();
     AtomicInteger number = new AtomicInteger();
     Stream<Object> documents =
-        Stream.generate(() -> number.incrementAndGet() % 2 == 0 ? Map.of("n", 1) : "no document");
+        Stream.generate(
+            () -> number.incrementAndGet() % 2 == 0 ? Map.of("n", 1) : Map.of("_key", "not/a/key"));
     PutManyException error =
         assertThrows(PutManyException.class, () -> put(mode, node, documents.iterator()));
     assertEquals(1000, error.failed());
@@ -231,7 +237,7 @@ class PutManyTest {
         };
     List<Map<String, Object>> documents = new ArrayList<>(users(1000).toList());
     documents.add(Map.of("_key", "user-0", "n", -1));
-    assertEquals(1001, put(mode, node, documents.iterator()).written());
+    assertEquals(1001, put(mode, node, documents.iterator()));
     assertEquals(-1, node.documents.get(1000).get("doc").get("n").intValue());
   }
 
@@ -302,10 +308,11 @@ class PutManyTest {
     AtomicInteger taken = new AtomicInteger();
     try (AsyncThemisClient client =
         AsyncThemisClient.builder().endpoints("http://fake").transport(node).build()) {
-      CompletableFuture<PutManyResult> done =
+      CompletableFuture<Long> done =
           client
-              .collection("users")
-              .putMany(Stream.generate(() -> Map.of("n", taken.incrementAndGet())));
+              .collection("users", Object.class)
+              .putMany(
+                  once(Stream.generate(() -> Map.of("n", taken.incrementAndGet())).iterator()));
       hanging.await();
       assertTrue(done.cancel(true));
     } finally {
@@ -323,27 +330,20 @@ class PutManyTest {
   }
 
   @Test
-  void acceptsEmbeddedAndExplicitKeys() {
+  void aDocumentWithoutAKeyGetsAUuid() {
     Node node = new Node();
     UUID id = UUID.randomUUID();
     try (ThemisClient client =
         ThemisClient.builder().endpoints("http://fake").transport(node).build()) {
-      CollectionHandle users = client.collection("users");
-      assertEquals(List.of(id.toString()), users.putMany(Map.of(id, Map.of("n", 1))).keys());
-      assertEquals(
-          List.of("alice", "bob"),
-          users
-              .putMany(
-                  Stream.of(PutEntry.of("alice", Map.of(), 0), Map.entry("bob", Map.of("n", 1))))
-              .keys());
-      String made = users.putMany(List.of(Map.of("n", 1)).iterator()).keys().get(0);
-      assertEquals(4, UUID.fromString(made).version());
-      assertEquals(0, users.putMany(List.of()).written());
+      var users = client.collection("users");
+      assertEquals(2, users.putMany(List.of(Map.of("_key", id.toString()), Map.of("n", 1))));
+      assertEquals(0, users.putMany(List.of()));
       CallOptions keyed = CallOptions.builder().idempotencyKey("mine").build();
       assertThrows(ConfigurationException.class, () -> users.putMany(List.of(), keyed));
     }
-    assertEquals(0, node.documents.get(1).get("if_match").intValue());
-    assertEquals("bob", node.documents.get(2).get("name").textValue());
+    assertEquals(id.toString(), Urn.parse(node.documents.get(0).get("urn").textValue()).uuid());
+    String made = Urn.parse(node.documents.get(1).get("urn").textValue()).uuid();
+    assertEquals(4, UUID.fromString(made).version());
   }
 
   @Test

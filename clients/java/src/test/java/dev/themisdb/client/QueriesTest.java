@@ -294,9 +294,14 @@ class QueriesTest {
         "UPSERT {} INSERT {} UPDATE {} IN users",
         "RETURN 1 /* no insert */"
       })
-  void writeQueryIsNotRetried(String text) {
+  void writeQueryWithoutAKeyIsNotRetried(String text) {
     Node node = Node.counting(1).failing("lost", "no_leader");
-    try (ThemisClient client = node.client()) {
+    try (ThemisClient client =
+        ThemisClient.builder()
+            .endpoints("http://fake")
+            .transport(node.transport)
+            .idempotencyKeys(false)
+            .build()) {
       var lost = assertThrows(TransportException.class, () -> client.query(text));
       assertTrue(lost.outcomeUnknown());
       assertThrows(UnavailableException.class, () -> client.query(text));
@@ -305,16 +310,18 @@ class QueriesTest {
   }
 
   @Test
-  void idempotencyKeyIsSentOnlyIfGiven() {
+  void onlyAWriteQueryGetsAnIdempotencyKey() {
     Node node = Node.counting(1);
     try (ThemisClient client = node.client()) {
       QueryOptions keyed = QueryOptions.builder().idempotencyKey("order-17").build();
       client.query("INSERT {} INTO orders", Integer.class, Map.of(), keyed);
       client.query("INSERT {} INTO orders");
+      client.query("RETURN 1");
     }
     List<Request> sent = node.transport.requests();
     assertEquals("order-17", sent.get(0).headers().get("Idempotency-Key"));
-    assertNull(sent.get(1).headers().get("Idempotency-Key"));
+    assertEquals(32, sent.get(1).headers().get("Idempotency-Key").length());
+    assertNull(sent.get(2).headers().get("Idempotency-Key"));
   }
 
   @Test

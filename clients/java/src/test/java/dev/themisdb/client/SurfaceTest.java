@@ -39,6 +39,14 @@ class SurfaceTest {
   }
 
   @Test
+  void theClientsAreFinalAndExtendNothing() {
+    for (Class<?> client : List.of(ThemisClient.class, AsyncThemisClient.class)) {
+      assertEquals(Object.class, client.getSuperclass());
+      assertTrue(Modifier.isFinal(client.getModifiers()));
+    }
+  }
+
+  @Test
   void everyOperationHasTheMethodsThatTheSpecificationNames() throws IOException {
     Set<String> missing = new TreeSet<>();
     JsonNode paths = new ObjectMapper().readTree(SPECIFICATION.toFile()).get("paths");
@@ -54,7 +62,7 @@ class SurfaceTest {
       }
     }
     assertTrue(missing.size() > 40, missing::toString);
-    Stream.concat(methods(ThemisClient.class), methods(CollectionHandle.class))
+    Stream.concat(methods(ThemisClient.class), methods(DocumentCollection.class))
         .map(Method::getName)
         .forEach(missing::remove);
     assertEquals(Set.of(), missing);
@@ -64,11 +72,9 @@ class SurfaceTest {
     return found.group(1).toUpperCase(Locale.ROOT);
   }
 
-  /** Returns the public methods, including those of package-private superclasses. */
+  /** Returns the public methods, including those of its interfaces. */
   private static Stream<Method> methods(Class<?> client) {
-    return Stream.<Class<?>>iterate(client, type -> type != Object.class, Class::getSuperclass)
-        .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
-        .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
+    return Arrays.stream(client.getMethods())
         .filter(method -> !Modifier.isStatic(method.getModifiers()));
   }
 
@@ -89,9 +95,11 @@ class SurfaceTest {
             .map(Object::toString)
             .collect(Collectors.joining(", "));
     // An async transaction function returns a stage.
-    parameters = parameters.replaceAll("AsyncTransaction, .*CompletionStage<T>", "Transaction, T");
+    parameters =
+        parameters.replaceAll(
+            "AsyncDatabaseTransaction, .*CompletionStage<T>", "DatabaseTransaction, T");
     String plain =
-        result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Feed|Collection|Handle|Transaction)\\b)", "");
+        result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Feed|Collection|Transaction)\\b)", "");
     return method.getName() + "(" + parameters + "): " + BOXED.getOrDefault(plain, plain);
   }
 }

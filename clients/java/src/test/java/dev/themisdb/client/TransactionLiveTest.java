@@ -57,7 +57,7 @@ class TransactionLiveTest {
 
   @Test
   void contendedTransfersAllCommit() {
-    client.collection("accounts").putMany(Map.of("a", new Account(0), "b", new Account(0)));
+    client.batchPut("document", "accounts", Map.of("a", new Account(0), "b", new Account(0)));
     List<CompletableFuture<Integer>> runs =
         IntStream.range(0, 16).mapToObj(i -> async.runTransaction(this::transfer)).toList();
     assertEquals(
@@ -65,13 +65,14 @@ class TransactionLiveTest {
         runs.stream().map(CompletableFuture::join).sorted().toList());
   }
 
-  private CompletableFuture<Integer> transfer(AsyncTransaction tx) {
-    var a = tx.get("document", "accounts", "a", Account.class).thenApply(Optional::orElseThrow);
-    var b = tx.get("document", "accounts", "b", Account.class).thenApply(Optional::orElseThrow);
+  private CompletableFuture<Integer> transfer(AsyncDatabaseTransaction tx) {
+    var accounts = tx.collection("accounts", Account.class);
+    var a = accounts.get("a").thenApply(Optional::orElseThrow);
+    var b = accounts.get("b").thenApply(Optional::orElseThrow);
     return CompletableFuture.allOf(a, b)
         .thenRun(() -> assertEquals(0, a.join().n + b.join().n))
-        .thenCompose(none -> tx.put("document", "accounts", "a", new Account(a.join().n - 1)))
-        .thenCompose(none -> tx.put("document", "accounts", "b", new Account(b.join().n + 1)))
+        .thenCompose(none -> accounts.put("a", new Account(a.join().n - 1)))
+        .thenCompose(none -> accounts.put("b", new Account(b.join().n + 1)))
         .thenApply(none -> b.join().n);
   }
 
@@ -87,7 +88,7 @@ class TransactionLiveTest {
                 params.put("n", n);
                 var unused = tx.query(append, params);
               }
-              return tx.patch("document", "things", "a", Map.of("done", true));
+              return tx.collection("things").patch("a", Map.of("done", true));
             })
         .join();
     assertEquals(
@@ -100,8 +101,8 @@ class TransactionLiveTest {
     var ignored =
         async.runTransaction(
             tx -> {
-              var unused = tx.query("RETURN FAIL('no')");
-              return tx.query("INSERT {_key: 'a'} INTO things");
+              var unused = tx.query("RETURN FAIL('no')", Map.of());
+              return tx.query("INSERT {_key: 'a'} INTO things", Map.of());
             });
     assertEquals(
         QueryException.class,
@@ -109,8 +110,9 @@ class TransactionLiveTest {
     async
         .runTransaction(
             tx ->
-                tx.query("RETURN FAIL('no')")
-                    .exceptionallyCompose(error -> tx.query("INSERT {_key: 'b'} INTO things")))
+                tx.query("RETURN FAIL('no')", Map.of())
+                    .exceptionallyCompose(
+                        error -> tx.query("INSERT {_key: 'b'} INTO things", Map.of())))
         .join();
     assertEquals(List.of("b"), client.query("FOR t IN things RETURN t._key", String.class));
   }
@@ -118,17 +120,32 @@ class TransactionLiveTest {
   @Test
   void readsReturnCopies() {
     client.put("document", "accounts", "a", new Account(1));
-    try (Transaction tx = client.transaction()) {
-      tx.get("document", "accounts", "a").orElseThrow().put("n", 2);
-      assertEquals(Optional.of(new Account(1)), tx.get("document", "accounts", "a", Account.class));
+    try (DatabaseTransaction tx = client.transaction()) {
+      tx.collection("accounts").get("a").orElseThrow().put("n", 2);
+      assertEquals(Optional.of(new Account(1)), tx.collection("accounts", Account.class).get("a"));
     }
+  }
+
+  @Test
+  void aSingleAttemptWritesOnlyIfItIsCommitted() {
+    try (AsyncDatabaseTransaction tx = async.transaction()) {
+      tx.collection("things").put("discarded", Map.of()).join();
+      tx.rollback();
+      assertEquals(
+          TransactionEndedException.class,
+          assertThrows(CompletionException.class, tx.commit()::join).getCause().getClass());
+    }
+    try (AsyncDatabaseTransaction tx = async.transaction()) {
+      tx.collection("things").put("kept", Map.of()).thenCompose(written -> tx.commit()).join();
+    }
+    assertEquals(List.of("kept"), client.query("FOR t IN things RETURN t._key", String.class));
   }
 
   @Test
   void aCancelledRunDoesNotCommit() {
     CompletableFuture<Boolean> gate = new CompletableFuture<>();
     async
-        .runTransaction(tx -> tx.put("document", "things", "a", Map.of()).thenCompose(no -> gate))
+        .runTransaction(tx -> tx.collection("things").put("a", Map.of()).thenCompose(no -> gate))
         .cancel(true);
     gate.complete(true);
     assertFalse(async.exists("document", "things", "a").join());
@@ -136,19 +153,20 @@ class TransactionLiveTest {
 
   @Test
   void misuseIsRefused() {
-    Transaction closed = client.transaction();
-    closed.put("document", "things", "a", Map.of());
+    DatabaseTransaction closed = client.transaction();
+    closed.collection("things").put("a", Map.of());
     WriteOptions keyed = WriteOptions.builder().idempotencyKey("k").build();
     assertThrows(
-        ConfigurationException.class, () -> closed.delete("document", "things", "a", keyed));
+        ConfigurationException.class, () -> closed.collection("things").delete("a", keyed));
     closed.close();
     assertThrows(TransactionEndedException.class, closed::commit);
-    assertThrows(TransactionEndedException.class, () -> closed.get("document", "things", "a"));
+    assertThrows(TransactionEndedException.class, () -> closed.collection("things").get("a"));
     assertFalse(client.exists("document", "things", "a"));
 
     client.runTransaction(
         tx -> {
           assertThrows(ConfigurationException.class, client::transaction);
+          assertThrows(ConfigurationException.class, tx::rollback);
           return assertThrows(ConfigurationException.class, tx::commit);
         });
   }

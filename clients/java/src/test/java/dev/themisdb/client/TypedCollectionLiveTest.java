@@ -22,12 +22,10 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
 import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidNameException;
-import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +82,7 @@ class TypedCollectionLiveTest {
   private final String namespace = "ns-" + UUID.randomUUID();
   @AutoClose private final ThemisClient db = configure(ThemisClient.builder()).build();
   @AutoClose private final AsyncThemisClient async = configure(AsyncThemisClient.builder()).build();
-  private final TypedCollection<User> users = db.collection("users", User.class);
+  private final DocumentCollection<User> users = db.collection("users", User.class);
 
   @BeforeAll
   static void start() {
@@ -92,10 +90,7 @@ class TypedCollectionLiveTest {
   }
 
   private <C> ClientBuilder<C> configure(ClientBuilder<C> builder) {
-    return builder
-        .endpoints(node.endpoint())
-        .namespace(namespace)
-        .datetimes(DatetimeFormat.MILLISECONDS);
+    return builder.endpoints(node.endpoint()).namespace(namespace);
   }
 
   private static User user(int n) {
@@ -119,7 +114,7 @@ class TypedCollectionLiveTest {
     assertEquals(List.of(user(24), user(23), user(22), user(21)), first);
     assertEquals(List.of(user(20), user(19), user(18)), second);
     assertNull(second.nextCursor());
-    assertEquals(Set.copyOf(users.find(Map.of())), Set.copyOf(users.stream().toList()));
+    assertEquals(Set.copyOf(users.find(Map.of())), Set.copyOf(users.iterate().stream().toList()));
     assertThrows(
         ConfigurationException.class,
         () -> users.find(Map.of(), FindOptions.builder().fields("age").build()));
@@ -143,7 +138,10 @@ class TypedCollectionLiveTest {
       assertEquals(List.of(user(1)), users.find(filter), filter.toString());
     }
     assertEquals(Optional.empty(), users.findOne(eq("age", 7)));
-    assertThrows(BadRequestException.class, () -> users.findOne(eq("age", Map.of("$gte", 0))));
+    assertThrows(ConfigurationException.class, () -> users.findOne(eq("age", Map.of("$gte", 0))));
+    assertThrows(
+        BadRequestException.class,
+        () -> db.collection("users").findOne(eq("age", Map.of("$gte", 0))));
   }
 
   @Test
@@ -151,9 +149,8 @@ class TypedCollectionLiveTest {
     load(3);
     Pattern pattern = Pattern.compile("^T1", Pattern.CASE_INSENSITIVE);
     Map<String, Object> filter = Filters.regex("tags", pattern);
-    try (ThemisClient client =
-        configure(ThemisClient.builder()).arrayMatching(ArrayMatching.ELEMENTS).build()) {
-      TypedCollection<User> handle = client.collection("users", User.class);
+    try (ThemisClient client = configure(ThemisClient.builder()).build()) {
+      DocumentCollection<User> handle = client.collection("users", User.class);
       assertEquals(Optional.of(user(1)), handle.findOne(filter));
       assertEquals(2, handle.count(Map.of("tags", Map.of("$nin", Set.of(pattern)))));
       assertEquals(0, handle.count(Filters.matching(ArrayMatching.WHOLE, filter)));
@@ -189,7 +186,7 @@ class TypedCollectionLiveTest {
     assertEquals(
         new User("u0", 10, Optional.empty(), new BigDecimal("1.10"), List.of("t0", "new")),
         users.update("u0", new Update().set("phone", null).push("tags", "new")));
-    assertTrue(users.untyped().get("u0").orElseThrow().get("phone").isNull());
+    assertTrue(db.get("document", "users", "u0").orElseThrow().get("phone").isNull());
   }
 
   @Test
@@ -206,7 +203,7 @@ class TypedCollectionLiveTest {
   @Test
   void transactionSeesItsOwnUpdates() {
     load(3);
-    try (Transaction tx = db.transaction()) {
+    try (DatabaseTransaction tx = db.transaction()) {
       var inside = tx.collection("users", User.class);
       assertEquals(user(2), inside.get(Key.of("u2").uuid()).orElseThrow());
       inside.insert(user(9));
@@ -227,24 +224,23 @@ class TypedCollectionLiveTest {
   @Test
   void unobservedWriteFailureAbortsAsyncTransaction() {
     load(1);
-    List<Function<AsyncTypedTransactionCollection<User>, CompletableFuture<?>>> dropped =
+    List<Function<AsyncDocumentCollection<User>, CompletableFuture<?>>> dropped =
         List.of(
             inside -> inside.insert(user(0)),
-            inside -> inside.insert(user(0)).thenApply(String::length),
+            inside -> inside.insert(user(0)).thenApply(DocumentWrite::key),
             inside -> inside.insert(user(0)).orTimeout(1, TimeUnit.MINUTES),
-            inside -> inside.exists("u0").thenCompose(found -> inside.insert(user(0))));
+            inside -> inside.get("u0").thenCompose(found -> inside.insert(user(0))));
     for (var write : dropped) {
       var error = assertThrows(CompletionException.class, () -> commitAfter(write));
       assertInstanceOf(DuplicateKeyException.class, error.getCause());
-      assertFalse(users.exists("u1"));
+      assertFalse(users.get("u1").isPresent());
     }
     commitAfter(
-        inside -> inside.insert(user(0)).thenApply(String::length).exceptionally(error -> 0));
-    assertTrue(users.exists("u1"));
+        inside -> inside.insert(user(0)).thenApply(DocumentWrite::key).exceptionally(error -> ""));
+    assertTrue(users.get("u1").isPresent());
   }
 
-  private void commitAfter(
-      Function<AsyncTypedTransactionCollection<User>, CompletableFuture<?>> write) {
+  private void commitAfter(Function<AsyncDocumentCollection<User>, CompletableFuture<?>> write) {
     async
         .runTransaction(
             tx -> {
@@ -263,55 +259,66 @@ class TypedCollectionLiveTest {
 
   @Test
   void fetchedRecordCanBeStoredUnderAnotherKey() {
-    User fetched = users.get(users.insert(user(1))).orElseThrow();
+    User fetched = users.get(users.insert(user(1)).key()).orElseThrow();
     users.put("a", fetched);
-    users.untyped().putMany(Map.of("b", fetched));
+    db.batchPut("document", "users", Map.of("b", fetched));
     db.put("document", "users", "c", fetched);
     db.runTransaction(
         tx -> {
-          tx.collection("users").put("d", fetched);
+          tx.collection(users).put("d", fetched);
           return true;
         });
     assertEquals(
         Set.of(fetched._key(), "a", "b", "c", "d"),
-        Set.copyOf(users.stream().map(User::_key).toList()));
+        Set.copyOf(users.iterate().stream().map(User::_key).toList()));
   }
 
   @Test
   void renameTruncateAndSequences() {
     load(2);
-    users.rename("people");
+    db.renameCollection("users", "people");
     var people = db.collection("people", User.class);
     assertEquals(List.of(0L, 2L), List.of(users.count(), people.count()));
-    people.truncate();
-    assertEquals("1", people.upsert(db.nextValue("people"), new Update().inc("age", 1))._key());
+    db.truncateCollection("people");
+    assertEquals(
+        "1",
+        people
+            .update(db.nextValue("people"), new Update().inc("age", 1), UpdateOptions.UPSERT)
+            ._key());
     assertEquals(1, people.count());
   }
 
   @Test
   void anyPrimaryKeyValueFindsItsRow() {
-    CollectionHandle invoices = db.collection("invoices");
-    invoices.create("relational");
-    invoices.setSchema(
+    var invoices = db.collection("invoices");
+    db.createCollection("invoices", "relational");
+    db.setSchema(
+        "invoices",
         JsonNodeFactory.instance.objectNode(),
         SetSchemaOptions.builder().primaryKey(List.of("number")).build());
     invoices.insert(Map.of("number", "2026/42"));
     invoices.putMany(List.of(Map.of("number", 41), Map.of("number", "..")));
-    assertTrue(invoices.exists(41));
-    assertTrue(db.collection("invoices").exists("2026/42"));
+    assertTrue(invoices.get(41).isPresent());
+    assertTrue(db.collection("invoices").get("2026/42").isPresent());
     assertTrue(db.exists("relational", "invoices", "2026/42"));
-    assertEquals(3, invoices.batchGet(List.of(41, "..", "2026/42")).ok().size());
-    assertEquals(1, invoices.update("..", new Update().inc("n", 1)).get("n").intValue());
+    assertEquals(
+        3,
+        invoices.getMany(List.of(41, "..", "2026/42")).stream()
+            .filter(Optional::isPresent)
+            .count());
+    assertEquals(1, invoices.update("..", new Update().inc("n", 1)).get("n"));
     assertTrue(db.runTransaction(tx -> tx.collection("invoices").get("2026/42")).isPresent());
     assertThrows(InvalidNameException.class, () -> users.get("2026/42"));
   }
 
   @Test
   void recordSchemaAcceptsWhatTheMapperWrites() {
-    CollectionHandle things = db.collection("things");
-    things.create("document");
-    things.setSchema(RecordSchema.of(Varied.class));
-    things.insert(
+    var things = db.collection("things");
+    db.createCollection("things", "document");
+    db.setSchema("things", RecordSchema.of(Varied.class));
+    db.insert(
+        "document",
+        "things",
         new Varied(
             "a",
             new byte[] {1},
@@ -350,63 +357,25 @@ class TypedCollectionLiveTest {
   }
 
   @Test
-  void copiesOfAFetchedObjectNeverReplaceIt() {
-    CollectionHandle seats = db.collection("seats");
-    seats.put("a", Map.of("row", 0));
-    Seat seat = seats.get("a", Seat.class).orElseThrow();
-    seats.putMany(List.of(seat.inRow(1), seat.inRow(2)));
-    WriteOptions once = WriteOptions.builder().idempotencyKey(namespace).build();
-    assertEquals(seats.insert(seat.inRow(3), once), seats.insert(seat.inRow(3), once));
-    db.insert("document", "seats", new Seat(null, seat._id(), 4));
-    assertEquals("b", seats.insert(new Seat("b", seat._id(), 5)));
-    db.runTransaction(tx -> tx.collection("seats").insert(seat.inRow(6)));
-    assertThrows(PutManyException.class, () -> seats.putMany(List.of(seat.inRow(7))));
-    assertEquals(List.of(0, 1, 2, 3, 4, 5, 6), rows());
-    assertEquals("a", db.collection("archive").insert(seat));
-    Seat typed = db.collection("seats", Seat.class).get("b").orElseThrow();
-    assertEquals(List.of("a", "b"), seats.putMany(List.of(new Seat("a", null, 8), typed)).keys());
+  void aFetchedObjectKeepsItsKey() {
+    db.put("document", "seats", "a", Map.of("row", 0));
+    Seat seat = db.get("document", "seats", "a", Seat.class).orElseThrow();
+    assertEquals(new Seat("a", "seats/a", 0), seat);
+    var seats = db.collection("seats", Seat.class);
+    assertThrows(DuplicateKeyException.class, () -> db.insert("document", "seats", seat.inRow(1)));
+    assertThrows(DuplicateKeyException.class, () -> seats.insert(seat));
+    assertThrows(
+        DuplicateKeyException.class,
+        () -> db.runTransaction(tx -> tx.collection(seats).insert(seat)));
+    seats.putMany(List.of(seat.inRow(2)));
+    assertEquals(List.of(2), rows());
+    assertEquals("a", db.insert("document", "archive", seat));
   }
 
   @Test
-  void fillKeysDecidesBetweenAReplacementAndACopy() {
-    for (boolean fills : List.of(true, false)) {
-      try (ThemisClient client = configure(ThemisClient.builder()).fillKeys(fills).build()) {
-        CollectionHandle seats = client.collection("seats");
-        seats.put("a", Map.of("row", 0));
-        seats.putMany(List.of(seats.get("a", Seat.class).orElseThrow().inRow(1)));
-        assertEquals(fills ? List.of(1) : List.of(0, 1), rows());
-      }
-    }
-  }
-
-  @Test
-  void aMissingAttributeInAQueryRowIsZeroUnlessReadsAreStrict() {
-    String missing = "LET s = {} RETURN {row: s.row}";
-    assertEquals(0, db.query(missing, Seat.class).get(0).row());
+  void aQueryRowThatWouldChangeIsRefused() {
+    assertThrows(EncodingException.class, () -> db.query("RETURN {row: null}", Seat.class));
     assertThrows(EncodingException.class, () -> db.query("RETURN {row: 1.9}", Seat.class));
-    db.collection("seats").put("a", Map.of("row", 1.9));
-    try (ThemisClient strict = configure(ThemisClient.builder()).strictReads(true).build();
-        ThemisClient lax = configure(ThemisClient.builder()).strictReads(false).build()) {
-      assertThrows(EncodingException.class, () -> strict.query(missing, Seat.class));
-      assertEquals(0, lax.query(missing, Seat.class).get(0).row());
-      assertEquals(1, lax.collection("seats", Seat.class).get("a").orElseThrow().row());
-    }
-  }
-
-  @Test
-  void recommendedSelectsTheOptionsThatAreNotSet() {
-    String missing = "RETURN {row: null}";
-    try (ThemisClient client = configure(ThemisClient.builder()).recommended().build();
-        ThemisClient lax =
-            configure(ThemisClient.builder()).strictReads(false).recommended().build()) {
-      CollectionHandle seats = client.collection("seats");
-      seats.put("a", Map.of("row", 0, "at", Instant.EPOCH, "tags", List.of("red")));
-      assertEquals(1, seats.count(Map.of("at", "1970-01-01T00:00:00.000Z", "tags", "red")));
-      seats.putMany(List.of(seats.get("a", Seat.class).orElseThrow().inRow(1)));
-      assertEquals(List.of(1), rows());
-      assertThrows(EncodingException.class, () -> client.query(missing, Seat.class));
-      assertEquals(0, lax.query(missing, Seat.class).get(0).row());
-    }
   }
 
   record Leg(@JsonProperty("gate_number") int gate) {}
@@ -418,7 +387,7 @@ class TypedCollectionLiveTest {
 
   @Test
   void javaNamesAddressTheStoredNames() {
-    TypedCollection<Trip> trips = db.collection("trips", Trip.class);
+    DocumentCollection<Trip> trips = db.collection("trips", Trip.class);
     trips.putMany(
         List.of(
             new Trip("a", 1, List.of(new Leg(4))),
@@ -447,37 +416,20 @@ class TypedCollectionLiveTest {
     var tree = new tools.jackson.databind.ObjectMapper().createObjectNode();
     tree.put("exact", new BigDecimal("1.000000000000000000010")).putNull("none");
     tree.putArray("list").add(true).add("text").add(2).addNull().addObject();
-    CollectionHandle events = db.collection("events");
-    events.put("a", tree);
-    assertEquals(tree.toString(), events.get("a").orElseThrow().toString());
-    assertEquals(tree, events.get("a", tree.getClass()).orElseThrow());
+    var events = db.collection("events");
+    db.put("document", "events", "a", tree);
+    assertEquals(tree.toString(), db.get("document", "events", "a").orElseThrow().toString());
+    assertEquals(tree, db.get("document", "events", "a", tree.getClass()).orElseThrow());
     ObjectMapper own = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
     try (ThemisClient custom = configure(ThemisClient.builder()).objectMapper(own).build()) {
-      custom.collection("events").put("b", new Event(tree));
+      custom.collection("events", Event.class).put("b", new Event(tree));
     }
-    assertEquals(new Event(tree), events.get("b", Event.class).orElseThrow());
+    assertEquals(new Event(tree), db.collection("events", Event.class).get("b").orElseThrow());
     var list = tree.get("list");
     assertEquals(list, db.query("RETURN @list", list.getClass(), Map.of("list", list)).get(0));
     assertEquals(1, events.count(Filters.eq("list", list)));
-    assertThrows(EncodingException.class, () -> events.put("c", tree.put("n", Double.NaN)));
-  }
-
-  static final class Bench {
-    public String _key;
-    public int row;
-  }
-
-  @Test
-  void anUnchangedFetchedObjectIsADuplicate() {
-    CollectionHandle seats = db.collection("seats");
-    seats.put("a", Map.of("row", 0));
-    Bench bench = seats.get("a", Bench.class).orElseThrow();
-    assertThrows(DuplicateKeyException.class, () -> seats.insert(bench));
     assertThrows(
-        DuplicateKeyException.class,
-        () -> db.runTransaction(tx -> tx.collection("seats").insert(bench)));
-    bench.row = 1;
-    seats.insert(bench);
-    assertEquals(List.of(0, 1), rows());
+        EncodingException.class,
+        () -> db.put("document", "events", "c", tree.put("n", Double.NaN)));
   }
 }

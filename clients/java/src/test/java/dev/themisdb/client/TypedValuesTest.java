@@ -87,10 +87,7 @@ class TypedValuesTest {
   @AutoClose private final ThemisClient db = builder().build();
 
   private ClientBuilder<ThemisClient> builder() {
-    return ThemisClient.builder()
-        .endpoints("http://fake")
-        .transport(transport)
-        .datetimes(DatetimeFormat.MILLISECONDS);
+    return ThemisClient.builder().endpoints("http://fake").transport(transport);
   }
 
   private Response respond(Request request) {
@@ -184,7 +181,7 @@ class TypedValuesTest {
   void customMapperDoesNotTruncateEither() {
     stored = "{\"count\":1.9}";
     try (ThemisClient custom = builder().objectMapper(new ObjectMapper()).build()) {
-      assertThrows(EncodingException.class, () -> custom.collection("things").get("a", Line.class));
+      assertThrows(EncodingException.class, () -> custom.collection("things", Line.class).get("a"));
     }
   }
 
@@ -210,17 +207,17 @@ class TypedValuesTest {
     assertEquals("{\"price\":1}", stored);
     assertEquals("\"5\"", transport.requests().get(1).headers().get("If-Match"));
     assertEquals("a", db.insert("document", "things", value));
-    assertEquals(Map.of("price", 1), read(stored, Map.class));
+    assertEquals(Map.of("_key", "a", "_rev", "5", "price", 1), read(stored, Map.class));
     assertEquals(new Circle("a", 2), roundTrip(new Circle(null, 2), Shape.class));
   }
 
   @Test
-  void millisecondsAreTruncatedLikeAql() {
+  void timesKeepTheirDigitsAndOwnFormats() {
     LocalDateTime local = LocalDateTime.parse("2026-05-04T10:00");
     Event event =
         roundTrip(new Event(Instant.parse("2026-05-04T23:59:59.9999Z"), local, local), Event.class);
     assertEquals(
-        "{\"at\":\"2026-05-04T23:59:59.999Z\",\"local\":\"2026-05-04T10:00:00.000\","
+        "{\"at\":\"2026-05-04T23:59:59.999900000Z\",\"local\":\"2026-05-04T10:00:00.000\","
             + "\"custom\":\"04.05.2026 10:00\"}",
         stored);
     assertEquals(local, event.custom());

@@ -16,4 +16,10 @@ public record CallDefaults(
     @Nullable String namespace,
     @Nullable Duration timeout,
     @Nullable Consistency consistency,
-    @Nullable Duration maxLag) {}
+    @Nullable Duration maxLag) {
+
+  /** Changes only the namespace. */
+  public static CallDefaults ofNamespace(String namespace) {
+    return new CallDefaults(namespace, null, null, null);
+  }
+}

@@ -76,12 +76,7 @@ public final class ChangeReader {
     if (!options.filter().isEmpty()) {
       JsonNode filter = core.options.json().expression(FilterEncoding.conditions(options.filter()));
       filters.add("filter=" + Targets.quoted(filter.toString()));
-      String matching =
-          FilterEncoding.matchingToSend(
-              FilterEncoding.chosen(core, options.filter()), Json.object().set("filter", filter));
-      if (matching != null) {
-        filters.add("array_matching=" + matching);
-      }
+      filters.add("array_matching=" + FilterEncoding.matching(options.filter()));
     }
     follow = options.follow();
     timeoutNanos = core.timeoutNanos(options.timeout());
@@ -249,13 +244,14 @@ public final class ChangeReader {
   }
 
   private Step<Boolean> poll(String since, long waitMs) {
-    return poll(since, since.length() > URL_POSITION_MAX, waitMs, core.clock.getAsLong());
+    return poll(since, waitMs, core.clock.getAsLong());
   }
 
-  private Step<Boolean> poll(String since, boolean inBody, long waitMs, long startedAt) {
+  private Step<Boolean> poll(String since, long waitMs, long startedAt) {
     if (hasEnded()) {
       return Step.done(true);
     }
+    boolean inBody = since.length() > URL_POSITION_MAX;
     List<String> parameters = new ArrayList<>();
     if (!inBody) {
       parameters.add("since=" + Targets.quoted(since));
@@ -277,18 +273,12 @@ public final class ChangeReader {
             RetryLoop.perform(core, call)
                 .map(reply -> add(since, reply.decoded(ChangeBatch.class))),
         error -> {
-          if (inBody
-              && error instanceof ApiException refusal
-              && refusal.code().equals("method_not_allowed")) {
-            // Release 0.4 takes positions only in the URL.
-            return poll(since, false, waitMs, startedAt);
-          }
           boolean isLate = core.clock.getAsLong() - startedAt + RECONNECT_NANOS >= limit;
           if (!isTransient(error) || !isOpen() || isLate) {
             throw error;
           }
           return Step.after(
-              new Effect.Sleep(RECONNECT_NANOS), unused -> poll(since, inBody, waitMs, startedAt));
+              new Effect.Sleep(RECONNECT_NANOS), unused -> poll(since, waitMs, startedAt));
         });
   }
 

@@ -24,7 +24,7 @@ public final class ClassReference<T> extends TypeReference<T> {
   }
 
   /**
-   * Wraps the document class of a typed handle, which must not be a raw generic type.
+   * Wraps the document class of a typed collection, which must not be a raw generic type.
    *
    * @param <T> the document type
    * @param type the document type

@@ -36,8 +36,7 @@ public final class ClusterFlows {
             reply -> {
               Topology found = reply.decoded(Topology.class);
               try {
-                core.router.install(
-                    TopologyView.unpacked(found, core.router.view()), reply.endpoint());
+                core.router.install(new TopologyView(found, null), reply.endpoint());
               } catch (IllegalArgumentException e) {
                 throw reply.malformed("the topology is invalid: " + e.getMessage());
               }

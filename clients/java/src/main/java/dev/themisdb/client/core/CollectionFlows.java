@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.DeleteEntry;
 import dev.themisdb.client.DocumentWrite;
-import dev.themisdb.client.PutManyResult;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.generated.Model;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -30,8 +31,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts the flows of handles and transactions to the documents and results of a
- * DocumentCollection, which documents the methods.
+ * The flows of a DocumentCollection, which documents the methods, in or outside a transaction.
  *
  * @param <T> the document type
  */
@@ -51,29 +51,39 @@ public final class CollectionFlows<T> {
   final CollectionRef ref;
   final TypeReference<T> type;
 
-  /** The same collection, which is created as a graph collection if it is missing. */
+  /** For writes of edges, which create a graph collection unless a model was chosen. */
   private final CollectionRef edgeRef;
 
   private final Json json;
   private final @Nullable TransactionFlows transaction;
 
-  /** Creates the flows of a collection outside a transaction. */
-  public CollectionFlows(Core core, String name, TypeReference<T> type) {
+  /** Creates the flows outside a transaction. The model is that of a collection yet to create. */
+  public CollectionFlows(Core core, String name, TypeReference<T> type, @Nullable Model model) {
     this(
         core,
-        new CollectionRef("document", core.options.namespace(), name, true),
+        ref(core, name, model, Objects.requireNonNullElse(core.options.model(), "document")),
+        ref(core, name, model, "graph"),
         new DocumentType<>(type),
         null);
   }
 
   private CollectionFlows(
-      Core core, CollectionRef ref, TypeReference<T> type, @Nullable TransactionFlows transaction) {
+      Core core,
+      CollectionRef ref,
+      CollectionRef edgeRef,
+      TypeReference<T> type,
+      @Nullable TransactionAttempt attempt) {
     this.core = core;
     this.ref = ref;
-    this.edgeRef = ref.in(ref.namespace(), "graph");
+    this.edgeRef = edgeRef;
     this.type = type;
     this.json = core.options.json();
-    this.transaction = transaction;
+    this.transaction = attempt == null ? null : new TransactionFlows(attempt, ref, edgeRef);
+  }
+
+  private static CollectionRef ref(Core core, String name, @Nullable Model chosen, String usual) {
+    return new CollectionRef(
+        chosen == null ? usual : chosen.wire(), core.options.namespace(), name);
   }
 
   /** Returns the same collection inside a transaction. */
@@ -82,8 +92,7 @@ public final class CollectionFlows<T> {
       throw new ConfigurationException(
           "the collection '" + name() + "' belongs to another connection than the transaction");
     }
-    return new CollectionFlows<>(
-        attempt.core, ref, type, attempt.collection(null, name()).in(ref.namespace()));
+    return new CollectionFlows<>(attempt.core, ref, edgeRef, type, attempt);
   }
 
   /** Returns the collection's name. */
@@ -93,7 +102,9 @@ public final class CollectionFlows<T> {
 
   /** Returns the flows by filter. */
   public DocumentFlows<T> documents() {
-    return transaction == null ? new DocumentFlows<>(core, ref, type) : transaction.documents(type);
+    return transaction == null
+        ? new DocumentFlows<>(core, ref, type, null)
+        : transaction.documents(type);
   }
 
   /** Returns the flows that transactions do not support; throws inside of one. */
@@ -163,7 +174,7 @@ public final class CollectionFlows<T> {
 
   /** Stores a document under this key, whatever its own is. */
   public Step<DocumentWrite> put(Object key, T document, WriteOptions options) {
-    checkNamespace(options.namespace());
+    ref.checkNamespace(options.namespace());
     json.decoder.dropped(type).beforePut(name());
     Json.Encoded plain = SystemAttributes.extract(encode(document), new HashMap<>());
     return transaction != null
@@ -206,15 +217,16 @@ public final class CollectionFlows<T> {
         };
     return transaction != null
         ? transaction.writingEdges(areEdges).putAll(encoded)
-        : PutMany.all(core, target(areEdges), encoded, options).map(PutManyResult::written);
+        : PutMany.all(core, target(areEdges), encoded, options);
   }
 
   /** Applies a merge patch, whose nulls are kept whatever the mapper omits. */
   public Step<DocumentWrite> patch(Object key, Map<String, ?> changes, WriteOptions options) {
-    checkNamespace(options.namespace());
+    ref.checkNamespace(options.namespace());
     rejectOperators(changes.keySet().iterator(), name -> name.startsWith("$"));
     Json.Encoded encoded =
-        new Json.Encoded(json.encodeDocument(json.expression(documents().storedPatch(changes))));
+        new Json.Encoded(
+            json.encodeDocument(json.expression(new OperandEncoder(json, type).patch(changes))));
     Json.Encoded plain = SystemAttributes.extract(encoded, new HashMap<>());
     return transaction != null
         ? transaction
@@ -225,19 +237,19 @@ public final class CollectionFlows<T> {
 
   /** Applies update operators, and yields the new document. */
   public Step<T> update(Object key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
-    boolean isEdge = upsert && setsEnds(new OperandEncoder(json, type, true).changes(changes));
+    boolean isEdge = upsert && setsEnds(new OperandEncoder(json, type).changes(changes));
     DocumentFlows<T> flows =
         transaction == null
-            ? new DocumentFlows<>(core, target(isEdge), type)
+            ? new DocumentFlows<>(core, target(isEdge), type, null)
             : transaction.writingEdges(isEdge).documents(type);
     return flows.update(text(key), changes, upsert, options);
   }
 
   /** Deletes a document, and yields whether it existed. */
   public Step<Boolean> delete(Object key, WriteOptions options) {
-    checkNamespace(options.namespace());
+    ref.checkNamespace(options.namespace());
     return transaction != null
-        ? transaction.deleteExisting(text(key), options)
+        ? transaction.delete(text(key), options)
         : ref.runOnEntity(core, text(key), entity -> EntityFlows.delete(core, entity, options))
             .map(Optional::isPresent);
   }
@@ -272,7 +284,7 @@ public final class CollectionFlows<T> {
     return encoded;
   }
 
-  private CollectionRef target(boolean writesEdges) {
+  CollectionRef target(boolean writesEdges) {
     return writesEdges ? edgeRef : ref;
   }
 
@@ -315,7 +327,7 @@ public final class CollectionFlows<T> {
     return new BatchAddressing(model, name(), true);
   }
 
-  private static String text(@Nullable Object key) {
+  static String text(@Nullable Object key) {
     if (key == null || key instanceof Map) {
       throw new ConfigurationException(
           "a key must be a string, an integer or a UUID, got "
@@ -337,21 +349,10 @@ public final class CollectionFlows<T> {
   }
 
   private void check(@Nullable String namespace, boolean hasRequestOptions) {
-    checkNamespace(namespace);
+    ref.checkNamespace(namespace);
     if (transaction != null && hasRequestOptions) {
       throw new ConfigurationException(
           "in a transaction, this call cannot set a timeout, a consistency or an idempotency key");
-    }
-  }
-
-  void checkNamespace(@Nullable String namespace) {
-    if (namespace != null && !namespace.equals(ref.namespace())) {
-      throw new ConfigurationException(
-          "the collection is in namespace '"
-              + ref.namespace()
-              + "', got '"
-              + namespace
-              + "': use the database's withOptions");
     }
   }
 }

@@ -47,7 +47,8 @@ final class CollectionRequests {
     return request;
   }
 
-  static RequestBuilder create(String collection, String model, CollectionSettings settings) {
+  static RequestBuilder createCollection(
+      String collection, String model, CollectionSettings settings) {
     var request = new RequestBuilder(Operation.CREATE_COLLECTION, CallOptions.DEFAULT);
     request.member("name", collection, RequestBuilder.NAME);
     request.member("model", model, RequestBuilder.MODEL);
@@ -74,8 +75,7 @@ final class CollectionRequests {
     request.member("analyzer", arguments.analyzer(), null);
     request.member("scope", arguments.scope(), null);
     request.member("where", arguments.where(), null);
-    request.member(
-        "expressions", Provisioning.hasExpressions(arguments.expressions(), fields), null);
+    request.member("expressions", arguments.expressions(), null);
     return request;
   }
 

@@ -40,7 +40,6 @@ public final class Core {
   final Map<String, String> headers;
   final boolean hasTokenProvider;
   volatile @Nullable String token;
-  volatile boolean retriesQueries;
 
   /** Set by the driver to wake its background refresh. */
   volatile Runnable requestRefresh = () -> {};
@@ -71,7 +70,6 @@ public final class Core {
     this.models = shared.models;
     this.headers = shared.headers;
     this.hasTokenProvider = shared.hasTokenProvider;
-    this.retriesQueries = shared.retriesQueries;
     this.requestRefresh = shared.requestRefresh;
   }
 
@@ -128,11 +126,6 @@ public final class Core {
           "cannot merge a session: the client was built with sessions(false)");
     }
     session.merge(token);
-  }
-
-  /** Retries a query that writes, under a generated key, and reruns a read whose cursor is lost. */
-  public void retryQueries() {
-    retriesQueries = true;
   }
 
   /** Fails the polls of all change feeds. */

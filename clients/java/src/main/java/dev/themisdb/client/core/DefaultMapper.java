@@ -30,16 +30,8 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.themisdb.client.Urn;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.MonthDay;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
 import java.time.YearMonth;
-import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -47,31 +39,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Configures the mapper that is used unless the application supplies its own. */
-public final class DefaultMapper {
+final class DefaultMapper {
 
-  // Written as ISO 8601 strings, as in the other SDKs. Jackson's global switch for this would also
-  // change how java.util.Date is stored.
-  private static final List<Class<?>> TEMPORAL_TYPES =
-      List.of(
-          Instant.class,
-          LocalDate.class,
-          LocalDateTime.class,
-          LocalTime.class,
-          OffsetDateTime.class,
-          OffsetTime.class,
-          ZonedDateTime.class,
-          YearMonth.class,
-          MonthDay.class,
-          Duration.class);
+  // The types of java.time that the value encoding leaves to Jackson, written as ISO 8601 text.
+  private static final List<Class<?>> TEMPORAL_TYPES = List.of(YearMonth.class, MonthDay.class);
 
   private DefaultMapper() {}
 
-  /**
-   * Creates the mapper.
-   *
-   * @return a mapper that supports URNs, {@code java.time} and {@code Optional}
-   */
-  public static ObjectMapper create() {
+  /** Returns a mapper that supports URNs, {@code java.time} and {@code Optional}. */
+  static ObjectMapper create() {
     SimpleModule module = new SimpleModule("themis");
     module.addSerializer(Urn.class, ToStringSerializer.instance);
     module.setDeserializers(deserializers());
@@ -113,7 +89,7 @@ public final class DefaultMapper {
     }
   }
 
-  /** Also accepts the JSON form of a Node.js Buffer, which themis-js stores by default. */
+  /** Also accepts the JSON form of a Node.js Buffer, which stored documents may have. */
   private static final class BytesDeserializer extends DelegatingDeserializer {
     private static final long serialVersionUID = 1L;
 
@@ -146,8 +122,7 @@ public final class DefaultMapper {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return LosslessDeserializer.wrap(
-          bean.getBeanClass(), ValueEncoding.readingSeconds(deserializer));
+      return LosslessDeserializer.wrap(bean.getBeanClass(), deserializer);
     }
 
     // Jackson would otherwise add stored elements to the result of a record's derived getter.

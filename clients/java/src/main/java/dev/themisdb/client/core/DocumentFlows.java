@@ -7,7 +7,6 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.Consistency;
 import dev.themisdb.client.DocumentPage;
 import dev.themisdb.client.FindOptions;
-import dev.themisdb.client.ListedEntity;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
 import dev.themisdb.client.ReadOptions;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -47,17 +45,6 @@ public final class DocumentFlows<T> {
   private final TypeReference<T> type;
   private final @Nullable TransactionAttempt attempt;
 
-  /**
-   * Creates the flows of a handle outside a transaction.
-   *
-   * @param core the client's state
-   * @param collection the collection
-   * @param type the document type
-   */
-  public DocumentFlows(Core core, CollectionRef collection, TypeReference<T> type) {
-    this(core, collection, type, null);
-  }
-
   DocumentFlows(
       Core core,
       CollectionRef collection,
@@ -68,28 +55,6 @@ public final class DocumentFlows<T> {
     this.collection = collection;
     this.type = type;
     this.attempt = attempt;
-  }
-
-  /**
-   * Converts an entity to the document type.
-   *
-   * @param entity an entity with its document, which is not modified
-   * @return the typed document
-   */
-  public T decode(ListedEntity entity) {
-    ObjectNode copy = Json.object().setAll(Objects.requireNonNull(entity.doc()));
-    return json.decoder.document(
-        copy, new HandleType<>(type), new Address(entity.urn(), entity.name()), entity::version);
-  }
-
-  /**
-   * Encodes the names and values of a merge patch.
-   *
-   * @param changes the patch
-   * @return the patch with the stored names
-   */
-  public Map<?, ?> storedPatch(Map<String, ?> changes) {
-    return new OperandEncoder(json, type, true).patch(changes);
   }
 
   /**
@@ -119,27 +84,21 @@ public final class DocumentFlows<T> {
    * Counts matches.
    *
    * @param filter the conditions
-   * @param options the call options
    * @return the count
    */
-  public Step<Long> count(Map<String, ?> filter, ReadOptions options) {
-    return read(filterBody("count", filter), COUNT, options).map(DocumentFlows::onlyRow);
+  public Step<Long> count(Map<String, ?> filter) {
+    return read(filterBody("count", filter), COUNT, ReadOptions.DEFAULT)
+        .map(DocumentFlows::onlyRow);
   }
 
-  /**
-   * Updates one document.
-   *
-   * @param key the entity's name or UUID
-   * @param changes the update operators
-   * @param upsert whether to create a missing document
-   * @param options the call options
-   * @return the updated document
-   */
-  public Step<T> update(String key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
+  /** Applies update operators to one document, and yields it as changed. */
+  Step<T> update(String key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
     Urn template = collection.template(key);
     ObjectNode body = body("update").set("changes", encodeChanges(changes));
-    withMatching(body, Map.of());
+    if (changes.containsKey("pull")) {
+      body.put("array_matching", FilterEncoding.matching(Map.of()));
+    }
     if (upsert) {
       body.put("upsert", true).put("model", template.model());
     }
@@ -177,7 +136,6 @@ public final class DocumentFlows<T> {
     ObjectNode body = filterBody(changes == null ? "delete_where" : "update_where", filter);
     if (changes != null) {
       body.set("changes", encodeChanges(changes));
-      withMatching(body, filter);
     }
     Call call =
         writeCall(
@@ -199,28 +157,27 @@ public final class DocumentFlows<T> {
     if (filter == null) {
       throw new ConfigurationException("filter must not be null");
     }
-    Map<?, ?> stored = new OperandEncoder(json, type, op.endsWith("_where")).filter(filter);
-    return withMatching(body(op).set("filter", json.expression(stored)), filter);
+    ObjectNode body = body(op).set("filter", json.expression(encoder().filter(filter)));
+    return body.put("array_matching", FilterEncoding.matching(filter));
   }
 
-  private ObjectNode withMatching(ObjectNode body, Map<String, ?> filter) {
-    String matching = FilterEncoding.matchingToSend(FilterEncoding.chosen(core, filter), body);
-    return matching == null ? body : body.put("array_matching", matching);
+  private OperandEncoder encoder() {
+    return new OperandEncoder(json, type);
   }
 
   private JsonNode encodeChanges(Map<String, ?> changes) {
-    return json.expression(new OperandEncoder(json, type, true).changes(changes));
+    return json.expression(encoder().changes(changes));
   }
 
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
     ObjectNode body = filterBody(op, filter);
-    OperandEncoder encoder = new OperandEncoder(json, type, false);
+    OperandEncoder encoder = encoder();
     if (!options.sort().isEmpty()) {
       body.set("sort", Json.tree(encoder.paths(options.sort())));
     }
     if (!options.fields().isEmpty()) {
       List<String> fields = encoder.paths(options.fields());
-      if (type instanceof DocumentType && !fields.contains("_rev")) {
+      if (!fields.contains("_rev")) {
         fields.add("_rev");
       }
       checkProjection(fields);
@@ -230,7 +187,7 @@ public final class DocumentFlows<T> {
       ObjectNode projection = (ObjectNode) Json.tree(encoder.projection(options.projection()));
       boolean includes =
           StreamSupport.stream(projection.spliterator(), false).anyMatch(JsonNode::asBoolean);
-      if (type instanceof DocumentType && includes && !projection.has("_rev")) {
+      if (includes && !projection.has("_rev")) {
         projection.put("_rev", 1);
       }
       checkProjection(remainingPaths(projection));
@@ -270,7 +227,7 @@ public final class DocumentFlows<T> {
               + omitted
               + " of "
               + type.getType().getTypeName()
-              + "; use an untyped handle, or a type with only the selected fields");
+              + "; use an untyped collection, or a type with only the selected fields");
     }
   }
 
@@ -357,14 +314,7 @@ public final class DocumentFlows<T> {
 
   private Call newCall(
       Operation standalone, @Nullable String namespace, @Nullable Duration timeout) {
-    if (namespace != null && !namespace.equals(collection.namespace())) {
-      throw new ConfigurationException(
-          "the handle is bound to namespace '"
-              + collection.namespace()
-              + "', got '"
-              + namespace
-              + "'; use in(namespace)");
-    }
+    collection.checkNamespace(namespace);
     Operation operation = attempt == null ? standalone : Operation.QUERY_IN_TRANSACTION;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(timeout));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
@@ -407,16 +357,13 @@ public final class DocumentFlows<T> {
 
   private <R> Step<QueryResult<R>> sendStandalone(Call call, Rows<R> rows) {
     long startedAt = core.clock.getAsLong();
-    return Step.recovering(
-            () -> RetryLoop.perform(core, call),
-            error -> {
-              throw TransactionRequests.explained(error, "a find, update or delete by filter");
-            })
+    return RetryLoop.perform(core, call)
         .then(
             reply -> {
               rows.begin(reply);
-              boolean canRerun = core.retriesQueries && !call.writes;
-              return QueryFlows.all(canRerun ? rows.openedBy(call).restartable() : rows, startedAt);
+
+              return QueryFlows.all(
+                  call.writes ? rows : rows.openedBy(call).restartable(), startedAt);
             });
   }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * when ports are forwarded. It therefore receives no documents or tokens until {@link
  * EndpointProber} has confirmed its cluster ID. Until then the seed endpoints are used.
  *
- * <p>The expected cluster ID comes from a seed's topology. Nodes before 0.2 report none, so their
- * addresses are trusted. The router calls mutating methods under its lock.
+ * <p>The expected cluster ID comes from a seed's topology. The API makes it optional; without one,
+ * all addresses are trusted. The router calls mutating methods under its lock.
  */
 final class EndpointVerifier {
 

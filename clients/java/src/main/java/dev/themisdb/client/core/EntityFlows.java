@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on one entity, as flows. */
@@ -132,18 +133,7 @@ public final class EntityFlows {
    */
   public static Step<Boolean> exists(Core core, EntityLocator locator, ReadOptions options) {
     return read(core, Operation.HEAD_ENTITY, locator, options, call -> {})
-        .map(
-            read -> {
-              if (read.reply.response().status() != 404) {
-                return true;
-              }
-              String code = read.reply.problemCode();
-              // Older nodes send no error code.
-              if (!code.isEmpty() && !ABSENT_CODES.contains(code)) {
-                throw read.reply.error();
-              }
-              return false;
-            });
+        .map(read -> !isAbsent(read.reply));
   }
 
   /**
@@ -163,7 +153,7 @@ public final class EntityFlows {
   }
 
   /**
-   * Creates an entity under a new UUID, or under its primary key if the schema defines one.
+   * Creates an entity under the key of an application object, its primary key, or a new UUID.
    *
    * @param core the client's state
    * @param model the collection's model
@@ -175,13 +165,21 @@ public final class EntityFlows {
   public static Step<String> insert(
       Core core, String model, String collection, Object document, WriteOptions options) {
     rejectIfMatch(options);
-    return Step.recovering(
-        () -> insertWithNewUuid(core, model, collection, document, options),
-        error -> {
-          String primaryKey = primaryKeyOrThrow(error);
-          return create(core, EntityLocator.of(model, collection, primaryKey), document, options)
-              .map(written -> primaryKey);
-        });
+    Urn template = Address.template(model, core.namespace(options.namespace()), collection);
+    SystemAttributes own =
+        SystemAttributes.isTyped(document)
+            ? SystemAttributes.of(core.options.json(), document, template)
+            : null;
+    Object plain = own == null ? document : own.document();
+    Function<String, Step<String>> create =
+        key ->
+            create(core, EntityLocator.of(model, collection, key), plain, options)
+                .map(written -> key);
+    return own != null && own.address() != null
+        ? create.apply(SystemAttributes.keyOf(own.address()))
+        : Step.recovering(
+            () -> insertWithNewUuid(core, model, collection, plain, options),
+            error -> create.apply(primaryKeyOrThrow(error)));
   }
 
   /** Returns the key that a schema demands in place of a generated one. */

@@ -53,12 +53,12 @@ final class FieldResolver {
     return new Field("", new FieldCodec(mapper, mapper.constructType(type), null).layers());
   }
 
-  /** Resolves a dotted path. Unknown names are errors if it is strict, and otherwise stay. */
-  Field path(Field parent, String path, boolean isStrict) {
+  /** Resolves a dotted path. A name that a closed type lacks is an error. */
+  Field path(Field parent, String path) {
     StringJoiner stored = new StringJoiner(".");
     Field step = parent;
     for (String name : path.split("\\.", -1)) {
-      step = member(step, name, isStrict);
+      step = member(step, name);
       if (step.stored.contains(".")) {
         throw new ConfigurationException(
             "'"
@@ -72,7 +72,7 @@ final class FieldResolver {
     return new Field(stored.toString(), step.codecs);
   }
 
-  Field member(Field parent, String name, boolean isStrict) {
+  Field member(Field parent, String name) {
     List<Property> all = new ArrayList<>();
     boolean isOpen =
         parent.codecs.isEmpty() || (parent.stored.isEmpty() && SYSTEM_ATTRIBUTES.contains(name));
@@ -101,7 +101,7 @@ final class FieldResolver {
           && parent.codecs.stream().anyMatch(codec -> codec.type.isContainerType())) {
         return new Field(name, parent.codecs);
       }
-      if (isStrict && !isOpen) {
+      if (!isOpen) {
         String owner =
             parent.codecs.get(parent.codecs.size() - 1).type.getRawClass().getSimpleName();
         throw new ConfigurationException(

@@ -1,6 +1,5 @@
 package dev.themisdb.client.core;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ArrayMatching;
 import java.util.Arrays;
@@ -21,7 +20,6 @@ public final class FilterEncoding {
   private static final List<Integer> FLAGS =
       List.of(Pattern.CASE_INSENSITIVE, Pattern.MULTILINE, Pattern.DOTALL, Pattern.COMMENTS);
   private static final String FLAG_NAMES = "imsx";
-  private static final Pattern PULL_CONDITION = Pattern.compile("\"\\$(?!each\")\\w+\":");
 
   private FilterEncoding() {}
 
@@ -32,31 +30,16 @@ public final class FilterEncoding {
     return converted;
   }
 
-  /** Returns a filter's own choice, or else the client's. */
-  static @Nullable ArrayMatching chosen(Core core, Map<?, ?> filter) {
+  /**
+   * Returns the {@code array_matching} of a filter. It is always sent, because the nodes of release
+   * 0.7, which serve during an upgrade, have another default.
+   */
+  static String matching(Map<?, ?> filter) {
     Object own = filter.get(MATCHING);
     if (own != null && !(own instanceof ArrayMatching)) {
       throw new ConfigurationException(MATCHING + " must be set by Filters.matching, got " + own);
     }
-    return own == null ? core.options.arrayMatching() : (ArrayMatching) own;
-  }
-
-  /**
-   * Returns the {@code array_matching} of a request. A 0.5 node would take a nested pattern or
-   * condition for a value; naming the default makes it refuse the request.
-   */
-  static @Nullable String matchingToSend(@Nullable ArrayMatching chosen, JsonNode body) {
-    JsonNode pull = body.path("changes").path("pull");
-    if (!body.has("filter") && pull.isMissingNode()) {
-      return null;
-    }
-    if (chosen != null) {
-      return chosen.wire();
-    }
-    boolean isNew =
-        body.path("filter").toString().contains("\"$regex\":")
-            || PULL_CONDITION.matcher(pull.toString()).find();
-    return isNew ? ArrayMatching.CHECKED.wire() : null;
+    return (own == null ? ArrayMatching.ELEMENTS : (ArrayMatching) own).wire();
   }
 
   private static Map<?, ?> members(Map<?, ?> map) {

@@ -60,7 +60,6 @@ public final class Json {
 
   private final ObjectMapper mapper;
   final TypedDecoder decoder;
-  final FetchedKeys fetchedKeys;
   final FieldResolver fields;
 
   /**
@@ -69,21 +68,9 @@ public final class Json {
    * @param mapper converts application objects to and from JSON
    */
   public Json(ObjectMapper mapper) {
-    this(mapper, null, null);
-  }
-
-  /**
-   * Creates a codec with the client's options for typed reads.
-   *
-   * @param mapper converts application objects to and from JSON
-   * @param fillKeys the option of that name; null if unset
-   * @param strictReads the option of that name; null if unset
-   */
-  public Json(ObjectMapper mapper, @Nullable Boolean fillKeys, @Nullable Boolean strictReads) {
     this.mapper = Jackson3Trees.addTo(mapper);
-    this.fetchedKeys = new FetchedKeys(this.mapper);
     this.fields = new FieldResolver(this.mapper);
-    this.decoder = new TypedDecoder(this.mapper, fetchedKeys, fillKeys, strictReads);
+    this.decoder = new TypedDecoder(this.mapper);
   }
 
   /** Whether a class is a tree of Jackson 2 or 3. */

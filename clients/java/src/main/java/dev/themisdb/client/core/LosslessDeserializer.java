@@ -18,11 +18,8 @@ import java.util.regex.Pattern;
 /** Rejects scalar coercions that Jackson allows but that change the value, such as null to 0. */
 final class LosslessDeserializer extends DelegatingDeserializer {
 
-  /** The coercions that a read allows, as an attribute of its context. Without one, none. */
-  enum Tolerance {
-    NULL,
-    ALL
-  }
+  /** The context attribute of a second read, whose document has passed the checks. */
+  static final Object ALREADY_CHECKED = new Object();
 
   private static final long serialVersionUID = 1L;
   private static final Set<Class<?>> CHECKED_TYPES =
@@ -50,7 +47,7 @@ final class LosslessDeserializer extends DelegatingDeserializer {
   @Override
   public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
     Object value = super.deserialize(parser, context);
-    if (isLossy(parser, value) && context.getAttribute(Tolerance.class) != Tolerance.ALL) {
+    if (isLossy(parser, value) && context.getAttribute(ALREADY_CHECKED) == null) {
       throw MismatchedInputException.from(parser, type, "the value would change");
     }
     if (value instanceof Double number && isRounded(parser, number)) {
@@ -84,7 +81,7 @@ final class LosslessDeserializer extends DelegatingDeserializer {
 
   @Override
   public Object getNullValue(DeserializationContext context) throws JsonMappingException {
-    if (type.isPrimitive() && context.getAttribute(Tolerance.class) == null) {
+    if (type.isPrimitive() && context.getAttribute(ALREADY_CHECKED) == null) {
       throw MismatchedInputException.from(context.getParser(), type, "the value is null");
     }
     return super.getNullValue(context);

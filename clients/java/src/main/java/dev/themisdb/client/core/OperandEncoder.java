@@ -9,11 +9,9 @@ import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.generated.ArrayMatching;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,26 +23,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the names and values in a filter, an update or a patch the form that they have in
  * documents.
- *
- * <p>For a {@link DocumentType} it is strict. The older handles pass unknown names on, and take a
- * string or number of another type than its field for the stored form.
  */
 final class OperandEncoder {
 
   private final Json json;
   private final Field root;
-  private final boolean isStrict;
-  private final boolean writes;
 
-  OperandEncoder(Json json, TypeReference<?> type, boolean writes) {
+  OperandEncoder(Json json, TypeReference<?> type) {
     this.json = json;
     this.root = json.fields.root(type.getType());
-    this.isStrict = type instanceof DocumentType;
-    this.writes = writes;
   }
 
   String path(String path) {
-    return json.fields.path(root, path, isStrict).stored();
+    return json.fields.path(root, path).stored();
   }
 
   /** Translates paths, each with an optional minus sign. */
@@ -66,7 +57,7 @@ final class OperandEncoder {
     Field field = root;
     for (String step : path.split("\\.", -1)) {
       String name = withoutPositions(step);
-      field = json.fields.path(field, name, isStrict);
+      field = json.fields.path(field, name);
       stored.add(field.stored() + step.substring(name.length()));
     }
     return stored.toString();
@@ -74,7 +65,7 @@ final class OperandEncoder {
 
   /** The field at a path that may enter arrays. */
   Field field(String path) {
-    return json.fields.path(root, withoutPositions(path), isStrict);
+    return json.fields.path(root, withoutPositions(path));
   }
 
   private static String withoutPositions(String path) {
@@ -141,9 +132,7 @@ final class OperandEncoder {
         continue;
       }
       Field field =
-          isExpression || (!isStrict && name.contains("."))
-              ? json.fields.path(parent, name, isStrict)
-              : json.fields.member(parent, name, isStrict);
+          isExpression ? json.fields.path(parent, name) : json.fields.member(parent, name);
       if (stored.containsKey(field.stored())) {
         throw new ConfigurationException(
             "'" + field.stored() + "' is given both by its Java name and by its stored name");
@@ -212,13 +201,11 @@ final class OperandEncoder {
     if (!isOpaqueContainer && given instanceof Map<?, ?> map && hasNames(map)) {
       return members(field, map, false, this::value);
     }
-    List<FieldCodec> codecs =
-        !isStrict && isOpaqueContainer && given instanceof String ? List.of() : field.codecs();
     Set<String> forms = new HashSet<>();
     try {
-      for (FieldCodec codec : codecs) {
+      for (FieldCodec codec : field.codecs()) {
         Object typed = codec.accept(given);
-        if (typed == null && isStrict) {
+        if (typed == null) {
           typed = codec.convertNumber(given);
         }
         if (typed != null) {
@@ -237,8 +224,7 @@ final class OperandEncoder {
     if (forms.size() == 1) {
       return new RawValue(forms.iterator().next());
     }
-    boolean mayBeStoredForm = !isStrict && !(given instanceof Temporal || given instanceof Date);
-    if (hasOwnFormat(field) && !mayBeStoredForm) {
+    if (hasOwnFormat(field)) {
       throw new ConfigurationException(
           "'"
               + field.stored()
@@ -258,7 +244,7 @@ final class OperandEncoder {
   private @Nullable Object bound(Field field, @Nullable Object value) {
     Object stored = value(field, value);
     if (value != null && isText(stored) && !sortsAsText(field, value)) {
-      reportUnordered("'" + field.stored() + "'", value, isStrict || writes);
+      throw unordered("'" + field.stored() + "'", value);
     }
     return stored;
   }
@@ -283,18 +269,14 @@ final class OperandEncoder {
     }
   }
 
-  /** Refuses, or warns of, a comparison whose result would be wrong. */
-  static void reportUnordered(String subject, Object value, boolean refuses) {
-    String message =
+  /** The refusal of a comparison whose result would be wrong. */
+  static ConfigurationException unordered(String subject, Object value) {
+    return new ConfigurationException(
         subject
             + " is a "
             + value.getClass().getSimpleName()
             + " that is stored as text in another order, so comparing it gives wrong results:"
-            + " store a number or an ISO 8601 time, as Themis.connect does by default";
-    if (refuses) {
-      throw new ConfigurationException(message);
-    }
-    HookList.LOGGER.log(System.Logger.Level.WARNING, message);
+            + " store a number or an ISO 8601 time, as the SDK does by default");
   }
 
   private static EncodingException unencodable(Field field, Exception cause) {

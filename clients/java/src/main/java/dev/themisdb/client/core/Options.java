@@ -3,7 +3,6 @@ package dev.themisdb.client.core;
 import dev.themisdb.client.RetryBudget;
 import dev.themisdb.client.RetryPolicy;
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.hooks.Hooks;
 import dev.themisdb.client.transport.Endpoint;
 import java.time.Duration;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * @param sessions whether session consistency is enabled
  * @param model the default model, or null to look it up per collection
  * @param discovers whether node discovery is enabled
- * @param arrayMatching how filters match arrays; null if not chosen
  */
 public record Options(
     List<Endpoint> endpoints,
@@ -58,8 +56,7 @@ public record Options(
     Locality locality,
     boolean sessions,
     @Nullable String model,
-    boolean discovers,
-    @Nullable ArrayMatching arrayMatching) {
+    boolean discovers) {
 
   /**
    * Validates the arguments; throws ConfigurationException.
@@ -84,7 +81,6 @@ public record Options(
    * @param sessions whether session consistency is enabled
    * @param model the default model, or null to look it up per collection
    * @param discovers whether node discovery is enabled
-   * @param arrayMatching how filters match arrays; null if not chosen
    */
   public Options {
     endpoints = List.copyOf(endpoints);
@@ -114,52 +110,6 @@ public record Options(
     }
   }
 
-  /** Creates options without a choice of array matching. */
-  Options(
-      List<Endpoint> endpoints,
-      String namespace,
-      Duration timeout,
-      boolean hasDefaultTimeout,
-      RetryPolicy retry,
-      RetryBudget budget,
-      List<Hooks> hooks,
-      @Nullable String token,
-      @Nullable Supplier<? extends CompletionStage<String>> tokenSource,
-      @Nullable PasswordLogin login,
-      boolean idempotencyKeys,
-      Duration refreshInterval,
-      String userAgent,
-      int parallel,
-      Json json,
-      Freshness freshness,
-      Locality locality,
-      boolean sessions,
-      @Nullable String model,
-      boolean discovers) {
-    this(
-        endpoints,
-        namespace,
-        timeout,
-        hasDefaultTimeout,
-        retry,
-        budget,
-        hooks,
-        token,
-        tokenSource,
-        login,
-        idempotencyKeys,
-        refreshInterval,
-        userAgent,
-        parallel,
-        json,
-        freshness,
-        locality,
-        sessions,
-        model,
-        discovers,
-        null);
-  }
-
   Options with(CallDefaults defaults) {
     return new Options(
         endpoints,
@@ -181,8 +131,7 @@ public record Options(
         locality,
         sessions,
         model,
-        discovers,
-        arrayMatching);
+        discovers);
   }
 
   @Override

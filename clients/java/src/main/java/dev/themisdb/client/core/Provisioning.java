@@ -11,8 +11,6 @@ import dev.themisdb.client.generated.ItemError;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PlacementStatus;
 import java.time.Duration;
-import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Flows for create-if-missing, and for waiting for an index build or a conversion. */
@@ -20,31 +18,8 @@ public final class Provisioning {
 
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
   private static final long PAUSE_NANOS_MAX = Duration.ofMillis(500).toNanos();
-  private static final Pattern EXPRESSION =
-      Pattern.compile(
-          "^\\(| [*+%?<>] |[=!<>]=|&&|\\|\\||\\w\\*\\w|\\b((date|is|to)_\\w+|abs|ceil|"
-              + "char_length|concat|concat_separator|contains|count|first|floor|has|in_range|"
-              + "last|left|length|lower|max|md5|min|not_null|nth|reverse|right|round|sha\\d+|"
-              + "split|starts_with|substitute|substring|sum|[lr]?trim|typename|upper)\\(",
-          Pattern.CASE_INSENSITIVE);
 
   private Provisioning() {}
-
-  /**
-   * Returns the member {@code expressions} of a new index. It is sent with an expression: a server
-   * before release 0.5 rejects it, and would otherwise index an attribute of that name.
-   *
-   * @param given the caller's setting, or null
-   * @param fields the indexed fields
-   * @return null to leave it out
-   */
-  public static @Nullable Boolean hasExpressions(
-      @Nullable Boolean given, @Nullable List<String> fields) {
-    if (given != null || fields == null) {
-      return given;
-    }
-    return fields.stream().map(String::valueOf).anyMatch(EXPRESSION.asPredicate()) ? true : null;
-  }
 
   /**
    * Creates a collection.

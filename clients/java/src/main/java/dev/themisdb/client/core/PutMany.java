@@ -4,17 +4,11 @@ import dev.themisdb.client.BatchFailure;
 import dev.themisdb.client.BatchResult;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.Key;
-import dev.themisdb.client.ListedEntity;
 import dev.themisdb.client.PutEntry;
-import dev.themisdb.client.PutManyResult;
-import dev.themisdb.client.Urn;
 import dev.themisdb.client.WriteResult;
-import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidUrnException;
-import dev.themisdb.client.errors.PreconditionFailedException;
 import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
@@ -25,7 +19,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A rejected document does not block the others. Loading stops early if a batch gets no response
  * or too many documents fail.
  */
-public final class PutMany {
+final class PutMany {
 
   private static final int KEYS_MAX = 100_000;
   private static final int FAILURES_MAX = 1000;
@@ -101,7 +94,7 @@ public final class PutMany {
 
   private final Core core;
   private final CollectionRef collection;
-  private final Iterator<?> documents;
+  private final Iterator<Json.Encoded> documents;
   private final CallOptions options;
   private final Executor context;
   private final Set<String> inFlight = new HashSet<>();
@@ -113,14 +106,6 @@ public final class PutMany {
 
   /** The UUIDs of documents that were resent under their primary keys. */
   private final Set<String> repeated = new HashSet<>();
-
-  /** The fetched keys of unfinished documents, by position. Those documents are only created. */
-  private final Map<Long, Object> fetched = new HashMap<>();
-
-  /** By fetched key, whether several documents came from that read, which makes them copies. */
-  private final IdentityHashMap<Object, Boolean> isCopied = new IdentityHashMap<>();
-
-  private boolean hasNoSchema;
 
   private @Nullable CollectionSchema schema;
   private @Nullable Batch repeat;
@@ -136,7 +121,8 @@ public final class PutMany {
   private long written;
   private long failed;
 
-  private PutMany(Core core, CollectionRef collection, Iterator<?> documents, CallOptions options) {
+  private PutMany(
+      Core core, CollectionRef collection, Iterator<Json.Encoded> documents, CallOptions options) {
     this.core = core;
     this.collection = collection;
     this.documents = documents;
@@ -148,21 +134,13 @@ public final class PutMany {
     }
   }
 
-  /**
-   * Writes all documents. If any fail, throws PutManyException after in-flight batches finish.
-   *
-   * @param core the client's state
-   * @param collection the collection
-   * @param documents documents, {@code PutEntry} objects or map entries
-   * @param options the options for each batch
-   * @return the count and keys written
-   */
-  public static Step<PutManyResult> all(
-      Core core, CollectionRef collection, Iterator<?> documents, CallOptions options) {
+  /** Writes and counts them. If any fail, throws PutManyException after the batches in flight. */
+  static Step<Long> all(
+      Core core, CollectionRef collection, Iterator<Json.Encoded> documents, CallOptions options) {
     return new PutMany(core, collection, documents, options).pump();
   }
 
-  private Step<PutManyResult> pump() {
+  private Step<Long> pump() {
     return Step.await(
         new Effect.Pump<>(this::next, this::onOutcome, core.options.parallel()),
         (done, failure) -> {
@@ -175,7 +153,7 @@ public final class PutMany {
   }
 
   /** Continues once no batch is in flight. */
-  private Step<PutManyResult> resume() {
+  private Step<Long> resume() {
     if (fatalError != null) {
       return Step.done(result());
     }
@@ -195,7 +173,7 @@ public final class PutMany {
     return shouldStop() || (inputExhausted && waiting == null) ? Step.done(result()) : pump();
   }
 
-  private Step<PutManyResult> advanceAndResume() {
+  private Step<Long> advanceAndResume() {
     advance();
     return resume();
   }
@@ -215,10 +193,6 @@ public final class PutMany {
         error -> {
           if (error instanceof CallInterruptedException) {
             throw error;
-          }
-          if (error instanceof ApiException api && api.code().equals("schema_not_found")) {
-            hasNoSchema = true;
-            return Step.done(true);
           }
           // The documents keep the errors that they have.
           requestFailed = true;
@@ -291,52 +265,22 @@ public final class PutMany {
     return batch.entries.isEmpty() ? null : batch;
   }
 
-  private void take(Object given, Batch batch) {
+  private void take(Json.Encoded given, Batch batch) {
     long position = taken++;
-    String key = "";
     try {
-      PutEntry entry = asEntry(given);
-      Json json = core.options.json();
-      Json.Encoded document;
-      if (entry == null) {
-        SystemAttributes own = SystemAttributes.of(json, given, collection.template(null));
-        document = own.document();
-        Address address =
-            own.address() == null || isFurtherCopy(given, position)
-                ? primaryKeyAddress(document)
-                : own.address();
-        // Generate the UUID here, so that retries cannot create duplicates.
-        key = address == null ? UUID.randomUUID().toString() : trackKey(address, batch);
-        batch.generated.set(batch.entries.size(), address == null);
-      } else {
-        key = entry.name().toString();
-        Urn template = collection.template(key);
-        document = SystemAttributes.strip(json, key, entry.document(), template);
-        key = trackKey(Address.of(template, key), batch);
-      }
-      batch.entries.add(
-          fetched.containsKey(position)
-              ? PutEntry.of(key, document, 0)
-              : new PutEntry(key, document, entry == null ? null : entry.ifMatch()));
+      SystemAttributes own =
+          SystemAttributes.of(core.options.json(), given, collection.template(null));
+      Json.Encoded document = own.document();
+      Address address = own.address() == null ? primaryKeyAddress(document) : own.address();
+      // Generate the UUID here, so that retries cannot create duplicates.
+      String key = address == null ? UUID.randomUUID().toString() : trackKey(address, batch);
+      batch.generated.set(batch.entries.size(), address == null);
+      batch.entries.add(PutEntry.of(key, document));
       batch.positions.add(position);
       batch.bytes += document.json().length;
-    } catch (InvalidUrnException | EncodingException | ConfigurationException e) {
-      fail(position, key, key, e);
+    } catch (InvalidUrnException | ConfigurationException e) {
+      fail(position, "", "", e);
     }
-  }
-
-  /** Records a fetched key, and returns whether an earlier document came from the same read. */
-  private boolean isFurtherCopy(Object document, long position) {
-    Object key = core.options.json().fetchedKeys.find(document);
-    if (key == null) {
-      return false;
-    }
-    boolean isFurther = isCopied.containsKey(key);
-    isCopied.put(key, isFurther);
-    if (!isFurther) {
-      fetched.put(position, key);
-    }
-    return isFurther;
   }
 
   /**
@@ -359,20 +303,6 @@ public final class PutMany {
   private static String trackKey(Address address, Batch batch) {
     batch.named.add(address.urn().uuid());
     return SystemAttributes.keyOf(address);
-  }
-
-  /** Converts a key-document pair to an entry; returns null for a bare document. */
-  private static @Nullable PutEntry asEntry(Object given) {
-    if (given instanceof PutEntry entry) {
-      return entry;
-    }
-    if (given instanceof Map.Entry<?, ?> pair) {
-      return PutEntry.of(BatchAddressing.key(pair.getKey()), pair.getValue());
-    }
-    if (given instanceof ListedEntity entity && entity.doc() != null) {
-      return PutEntry.of(entity.key(), entity.doc());
-    }
-    return null;
   }
 
   // Sending
@@ -427,17 +357,16 @@ public final class PutMany {
   /** Whether a primary key rejected a generated UUID in the next batch to process. */
   private boolean needsSchema() {
     BatchOutcome sent = arrived.get(processed);
-    if (schema != null || hasNoSchema || requestFailed || sent == null || sent.result == null) {
+    if (schema != null || requestFailed || sent == null || sent.result == null) {
       return false;
     }
     return sent.result.failed().stream()
         .anyMatch(
             failure ->
-                fetched.containsKey(sent.batch.positions.get(failure.index()))
-                    || (sent.batch.generated.get(failure.index())
-                        && failure.error() instanceof SchemaViolationException rejected
-                        && rejected.violations().stream()
-                            .anyMatch(one -> one.rule().equals("primary_key"))));
+                sent.batch.generated.get(failure.index())
+                    && failure.error() instanceof SchemaViolationException rejected
+                    && rejected.violations().stream()
+                        .anyMatch(one -> one.rule().equals("primary_key")));
   }
 
   private void processOutcome(BatchOutcome sent) {
@@ -454,11 +383,8 @@ public final class PutMany {
       String key = entry.name().toString();
       long position = batch.positions.get(i);
       BatchFailure failure = rejected.get(i);
-      Object fetchedKey = fetched.remove(position);
       Address own =
-          failure != null && (batch.generated.get(i) || fetchedKey != null)
-              ? primaryKeyAddress(entry.document())
-              : null;
+          failure != null && batch.generated.get(i) ? primaryKeyAddress(entry.document()) : null;
       String offered =
           failure != null && batch.generated.get(i)
               ? EntityFlows.offeredKey(failure.error())
@@ -473,19 +399,6 @@ public final class PutMany {
         // The server has generated the key, so it must not replace a row.
         resend.entries.add(PutEntry.of(offered, entry.document(), 0));
         resend.positions.add(position);
-      } else if (fetchedKey != null
-          && failure != null
-          && failure.error() instanceof PreconditionFailedException) {
-        if (isCopied.getOrDefault(fetchedKey, false)) {
-          resend.entries.add(PutEntry.of(UUID.randomUUID(), entry.document()));
-          resend.positions.add(position);
-        } else {
-          fail(
-              position,
-              key,
-              failure.urn(),
-              new ConfigurationException(FetchedKeys.AMBIGUOUS_WRITE));
-        }
       } else if (failure != null) {
         fail(position, failure.key(), failure.urn(), failure.error());
       } else if (batch.number >= 0
@@ -512,16 +425,19 @@ public final class PutMany {
     }
   }
 
-  private PutManyResult result() {
+  private long result() {
     if (fatalError != null) {
       throw Step.unchecked(fatalError);
     }
-    List<String> known = List.copyOf(keys.values());
     if (failed > 0) {
       failures.sort(Comparator.comparingInt(BatchFailure::index));
       throw new PutManyException(
-          failures, failed, written, known, !inputExhausted || waiting != null);
+          failures,
+          failed,
+          written,
+          List.copyOf(keys.values()),
+          !inputExhausted || waiting != null);
     }
-    return new PutManyResult(written, known);
+    return written;
   }
 }

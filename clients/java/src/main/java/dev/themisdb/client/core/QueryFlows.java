@@ -60,8 +60,8 @@ public final class QueryFlows {
       QueryOptions options) {
     // The caller needs all rows, so use the largest pages. The server limits their size in bytes.
     Rows<T> rows = new Rows<>(core, text, rowType, params, options, PAGE_SIZE_MAX);
-    boolean canRerun = core.retriesQueries && isReadOnly(text);
-    return all(canRerun ? rows.restartable() : rows, core.clock.getAsLong());
+
+    return all(isReadOnly(text) ? rows.restartable() : rows, core.clock.getAsLong());
   }
 
   /** Fetches the remaining rows; the timeout counts from {@code startedAt}. */
@@ -169,28 +169,21 @@ public final class QueryFlows {
     call.query = text;
     call.isLongRunning = true;
     call.writes = operation == Operation.QUERY_AQL && !isReadOnly(text);
-    call.repeatable = !call.writes;
-    call.once = call.writes;
     call.outlastsTimeout = call.writes && outlastsTimeout(core, text, options);
     call.anyReplica &= !call.writes;
     call.namespace = core.namespace(options.namespace());
     String key = options.idempotencyKey();
     if (key != null && operation == Operation.QUERY_AQL) {
       call.headers.put(Headers.IDEMPOTENCY_KEY, Checks.idempotencyKey(key));
-    } else if (call.writes && core.retriesQueries) {
+    } else if (call.writes) {
       Headers.addKey(core, call.headers, null, false);
     }
+    call.once = call.writes && !call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
+    call.repeatable = !call.once;
     return call;
   }
 
-  /** Whether a query that writes is retried. */
-  static boolean mayResend(Core core, Call call) {
-    TopologyView view = core.router.view();
-    boolean honorsKey = view != null && view.honorsQueryKeys();
-    return core.retriesQueries && call.headers.containsKey(Headers.IDEMPOTENCY_KEY) && honorsKey;
-  }
-
-  /** ThemisClient stores durations as text, in which two days are less than a minute. */
+  /** A custom mapper may write durations as text, in which two days are less than a minute. */
   private static void checkDurations(String text, Map<String, ?> params, ObjectNode encoded) {
     params.forEach(
         (name, value) -> {
@@ -199,7 +192,7 @@ public final class QueryFlows {
             if (Pattern.compile("[<>]=?\\s*" + parameter + "|" + parameter + "\\s*[<>]")
                 .matcher(text)
                 .find()) {
-              OperandEncoder.reportUnordered("@" + name, value, !isReadOnly(text));
+              throw OperandEncoder.unordered("@" + name, value);
             }
           }
         });

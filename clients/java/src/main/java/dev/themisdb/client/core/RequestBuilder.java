@@ -325,11 +325,8 @@ public final class RequestBuilder {
     // The values in a search's filter are the application's, so its mapper encodes them.
     Value filter = operation == Operation.SEARCH ? plain.remove("filter") : null;
     ObjectNode body = object(plain);
-    if (operation == Operation.VECTOR_SEARCH && !body.has("array_matching")) {
-      String matching = FilterEncoding.matchingToSend(core.options.arrayMatching(), body);
-      if (matching != null) {
-        body.put("array_matching", matching);
-      }
+    if (operation == Operation.VECTOR_SEARCH && body.has("filter") && !body.has("array_matching")) {
+      body.put("array_matching", FilterEncoding.matching(Map.of()));
     }
     if (namespaceInBody) {
       body.put(NAMESPACE, core.namespace(namespace));

@@ -31,7 +31,7 @@ public final class RerunPolicy {
   private final int attemptsMax;
   private final long deadline;
   private final boolean isReadOnly;
-  private final @Nullable CascadeTiming cascades;
+  private final CascadeTiming cascades;
   private int attempts;
   private int conflicts;
   private long durationNanos;

@@ -6,6 +6,7 @@ import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.ClientClosedException;
+import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.TimeoutException;
 import dev.themisdb.client.errors.TransportException;
 import dev.themisdb.client.hooks.RequestEnd;
@@ -58,7 +59,6 @@ final class RetryLoop {
   // Statuses that a proxy may return without a problem document.
   private static final Set<Integer> GATEWAY_STATUSES = Set.of(429, 502, 503, 504);
   private static final String SHUTTING_DOWN = "shutting_down";
-  // The code assumed for a bare 503 response to HEAD.
   private static final String SESSION_NOT_REACHED = "session_not_reached";
   // Errors specific to one node; another node may succeed immediately.
   private static final Set<String> NODE_ERRORS =
@@ -89,7 +89,6 @@ final class RetryLoop {
   private @Nullable Long keyHash;
   private int attempts;
   private long attemptStartedAt;
-  private boolean resendsQuery;
   private int redirects;
   private @Nullable Integer status;
   private @Nullable Endpoint endpoint;
@@ -167,12 +166,20 @@ final class RetryLoop {
   }
 
   private Step<CallResult> route() {
-    if (call.endpoint == null && core.router.needsTopology()) {
+    // A refused topology is loaded again, so that the client works as soon as the cluster is
+    // upgraded.
+    boolean wasRefused = core.router.refusal() != null;
+    if (call.endpoint == null && (wasRefused || core.router.needsTopology())) {
       long loadTimeout = Math.min(remaining(), TOPOLOGY_TIMEOUT_NANOS);
       return Step.await(
-          new Effect.LoadTopology(loadTimeout, false),
+          new Effect.LoadTopology(loadTimeout, wasRefused),
           (value, failure) -> {
             throwIfAborted(failure);
+            String refusal = core.router.refusal();
+            // A write that may have been applied must not look refused.
+            if (refusal != null && !outcomeUnknown) {
+              throw new ConfigurationException(refusal);
+            }
             return choose();
           });
     }
@@ -286,7 +293,6 @@ final class RetryLoop {
     }
     attempts++;
     attemptStartedAt = deadline - remaining;
-    resendsQuery = call.once && QueryFlows.mayResend(core, call);
     status = null;
     String method = call.operation.method();
     Request request = new Request(method, node, target, headers, body);
@@ -316,12 +322,8 @@ final class RetryLoop {
         });
   }
 
-  private boolean isRepeatable() {
-    return call.repeatable || resendsQuery;
-  }
-
   private @Nullable Long silenceNanos() {
-    boolean mayFailOver = call.isLongRunning && isRepeatable() && limiter.hasUnlimitedFailover();
+    boolean mayFailOver = call.isLongRunning && call.repeatable && limiter.hasUnlimitedFailover();
     return LivenessWatch.silenceNanos(core, call, mayFailOver || call.canRerun);
   }
 
@@ -354,7 +356,7 @@ final class RetryLoop {
           new TransportFailure(TransportFailure.Kind.LOST, "the node stopped responding", true));
     }
     outcomeUnknown |= failure.sent() && call.writes;
-    boolean repeatable = isRepeatable() || !failure.sent();
+    boolean repeatable = call.repeatable || !failure.sent();
     String reason = failure.kind().value();
     if (failure.reused() && repeatable && !staleRetried) {
       // The server closed an idle connection. Retry immediately on a new one.
@@ -432,7 +434,7 @@ final class RetryLoop {
     boolean retryable =
         isProblem
             ? flag.isBoolean() && flag.booleanValue()
-            : GATEWAY_STATUSES.contains(code) && isRepeatable();
+            : GATEWAY_STATUSES.contains(code) && call.repeatable;
     boolean certainlyNotDone = isProblem && (code == 503 || code == 507);
     if (call.writes && code >= 500 && !certainlyNotDone) {
       outcomeUnknown = true;
@@ -441,30 +443,24 @@ final class RetryLoop {
     // Access errors do not: they precede the idempotency lookup.
     boolean stillUnknown =
         outcomeUnknown && (retryable || code >= 500 || code == 401 || code == 403);
-    UpgradeHints.addTo(problem, call);
     ApiException error =
         ApiException.of(
             new ApiException.Facts(
                 code, problem, retryable, attempts, requestId, stillUnknown, call.query));
     avoid = node;
     tried.add(node);
-    // Older nodes respond to HEAD without an error code.
-    boolean lacksCode =
-        code == 503 && call.operation.method().equals("HEAD") && error.code().isEmpty();
-    String effectiveCode = lacksCode ? SESSION_NOT_REACHED : error.code();
     // A single node has no other leader to discover.
-    if (LEADER_CHANGE_ERRORS.contains(effectiveCode) && core.router.isCluster()) {
+    if (LEADER_CHANGE_ERRORS.contains(error.code()) && core.router.isCluster()) {
       core.requestRefresh.run();
     }
-    anyReplica &= !LAG_ERRORS.contains(effectiveCode);
+    anyReplica &= !LAG_ERRORS.contains(error.code());
     String reason = error.code().isEmpty() ? "status_" + code : error.code();
     Long retryAfter = RetryAfter.nanos(response.header("retry-after"), core.wallClock.get());
-    if (NODE_ERRORS.contains(effectiveCode) && core.router.hasAnother(tried)) {
+    if (NODE_ERRORS.contains(error.code()) && core.router.hasAnother(tried)) {
       // Retry-After applies only if there is no other node to try.
       retryAfter = null;
     }
-    return retryOrThrow(
-        error, retryable && (!call.once || resendsQuery), reason, reason, retryAfter);
+    return retryOrThrow(error, retryable && !call.once, reason, reason, retryAfter);
   }
 
   /** Backs off and retries, or throws if no retry is allowed. */

@@ -104,6 +104,12 @@ final class Router {
     return table == null && clock.getAsLong() - loadAt >= 0;
   }
 
+  /** Why this SDK cannot use the cluster; null if it can, or if there is no topology. */
+  @Nullable String refusal() {
+    TopologyView current = view();
+    return current == null ? null : current.refusal();
+  }
+
   /** Whether there is a topology of more than one node. */
   boolean isCluster() {
     TopologyView current = view();

@@ -289,9 +289,7 @@ public final class Rows<T> {
     synchronized (this) {
       row = buffer.remove();
     }
-    TypedDecoder decoder = core.options.json().decoder;
-    // A find has no query text.
-    return text.isEmpty() ? decoder.row(row, rowType) : decoder.queryRow(row, rowType);
+    return core.options.json().decoder.row(row, rowType);
   }
 
   /** Moves all buffered rows to a list. */

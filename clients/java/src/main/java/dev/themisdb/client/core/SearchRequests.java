@@ -17,10 +17,8 @@ final class SearchRequests {
   static void complete(Core core, Call call, ObjectNode body, @Nullable Map<?, ?> filter) {
     if (filter != null) {
       body.set("filter", core.options.json().expression(FilterEncoding.conditions(filter)));
-      String matching = FilterEncoding.matchingToSend(FilterEncoding.chosen(core, filter), body);
-      boolean isChosen = body.has("array_matching") && !filter.containsKey(FilterEncoding.MATCHING);
-      if (matching != null && !isChosen) {
-        body.put("array_matching", matching);
+      if (!body.has("array_matching") || filter.containsKey(FilterEncoding.MATCHING)) {
+        body.put("array_matching", FilterEncoding.matching(filter));
       }
     }
     JsonNode level = body.remove("consistency");

@@ -34,8 +34,7 @@ final class Session {
   private static final int FOLDED_SHARDS = 64;
   private static final int SHARDS_MAX = 4096;
   private static final long VERSION_MAX = (1L << 53) - 1;
-  // Sent with every floor. Release 0.4 ignores the floor, but upgrades to a strong read for an
-  // unknown epoch.
+  // The format of a folded token has this unreachable epoch beside every floor.
   private static final String FLOOR_GUARD = EPOCH + ":" + VERSION_MAX;
   private static final Pattern ENTRY =
       Pattern.compile("[ \t]*([A-Za-z0-9_][A-Za-z0-9_.-]{0,62}):([1-9][0-9]{0,15})[ \t]*");
@@ -80,8 +79,7 @@ final class Session {
     List<ShardVersion> epochs =
         entries.stream().filter(entry -> entry.shardId.equals(EPOCH)).toList();
     if (epochs.equals(List.of(new ShardVersion(EPOCH, VERSION_MAX)))) {
-      // In a token of release 0.4 the guard has replaced the real epoch. Only strong reads are
-      // safe then.
+      // The guard has replaced the real epoch. Only strong reads are safe then.
       raise(EPOCH, VERSION_MAX - 1);
     }
     entries.forEach(entry -> raise(entry.shardId, entry.version));

@@ -5,17 +5,23 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.CollectionSettings;
+import dev.themisdb.client.ConditionalRead;
 import dev.themisdb.client.CreateIndexOptions;
 import dev.themisdb.client.DocumentChange;
 import dev.themisdb.client.DocumentMatch;
+import dev.themisdb.client.Entity;
 import dev.themisdb.client.Filters;
 import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
+import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SearchOptions;
 import dev.themisdb.client.SearchResult;
 import dev.themisdb.client.VectorSearchOptions;
+import dev.themisdb.client.VersionMatch;
+import dev.themisdb.client.errors.CollectionNotFoundException;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.NamespaceNotFoundException;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
@@ -29,8 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +47,14 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the document type
  */
 public final class StandaloneFlows<T> {
+
+  private static final Pattern EXPRESSION =
+      Pattern.compile(
+          "^\\(| [*+%?<>] |[=!<>]=|&&|\\|\\||\\w\\*\\w|\\b((date|is|to)_\\w+|abs|ceil|"
+              + "char_length|concat|concat_separator|contains|count|first|floor|has|in_range|"
+              + "last|left|length|lower|max|md5|min|not_null|nth|reverse|right|round|sha\\d+|"
+              + "split|starts_with|substitute|substring|sum|[lr]?trim|typename|upper)\\(",
+          Pattern.CASE_INSENSITIVE);
 
   private final CollectionFlows<T> collection;
   private final Core core;
@@ -49,7 +65,23 @@ public final class StandaloneFlows<T> {
     this.collection = collection;
     this.core = collection.core;
     this.name = collection.name();
-    this.encoder = new OperandEncoder(core.options.json(), collection.type, false);
+    this.encoder = new OperandEncoder(core.options.json(), collection.type);
+  }
+
+  /** Reads a document with its version. */
+  public Step<Optional<Entity>> getEntity(Object key) {
+    return collection.ref.runOnEntity(
+        core,
+        CollectionFlows.text(key),
+        entity -> EntityFlows.getEntity(core, entity, ReadOptions.DEFAULT));
+  }
+
+  /** Reads a document with its version, unless that is among those given. */
+  public Step<ConditionalRead> getEntityIfNoneMatch(Object key, VersionMatch versions) {
+    return collection.ref.runOnEntity(
+        core,
+        CollectionFlows.text(key),
+        entity -> EntityFlows.getEntityIfNoneMatch(core, entity, versions, ReadOptions.DEFAULT));
   }
 
   /** Prepares a cursor over the matches. */
@@ -59,7 +91,7 @@ public final class StandaloneFlows<T> {
 
   /** Returns the filter of a feed with stored names and values. */
   public Map<String, ?> feedFilter(ChangeFeedOptions options) {
-    collection.checkNamespace(options.namespace());
+    collection.ref.checkNamespace(options.namespace());
     return encoder.filterWithMatching(options.filter());
   }
 
@@ -98,15 +130,14 @@ public final class StandaloneFlows<T> {
 
   private static boolean isExpression(String field, CreateIndexOptions options) {
     return !field.matches("(?U)-?(\\w|\\.|\\[\\*])+")
-        && Objects.requireNonNullElse(
-            Provisioning.hasExpressions(options.expressions(), List.of(field)), false);
+        && Objects.requireNonNullElse(options.expressions(), EXPRESSION.matcher(field).find());
   }
 
   private Step<Collection> createCollection(List<String> indexed) {
     boolean hasEdges = indexed.contains("_from") || indexed.contains("_to");
     RequestBuilder request =
-        CollectionRequests.create(
-            name, hasEdges ? "graph" : collection.ref.model(), CollectionSettings.DEFAULT);
+        CollectionRequests.createCollection(
+            name, collection.target(hasEdges).modelIfMissing(), CollectionSettings.DEFAULT);
     return Provisioning.orExisting(core, request, name, true);
   }
 
@@ -194,18 +225,15 @@ public final class StandaloneFlows<T> {
   }
 
   private static GraphPath withIds(GraphPath path) {
-    List<String> nodes = path.nodeIds();
-    List<String> edges = path.edgeIds();
-    if (nodes == null || edges == null) {
-      throw new ConfigurationException("graphPaths needs a server of release 0.4 or newer");
-    }
+    List<String> nodes = Objects.requireNonNull(path.nodeIds(), "node_ids");
+    List<String> edges = Objects.requireNonNull(path.edgeIds(), "edge_ids");
     return new GraphPath(nodes, edges, path.weight(), nodes, edges);
   }
 
   /** Appends points to one series. */
   public Step<Long> appendPoints(
       Map<String, String> tags, List<? extends Map<String, ?>> points, CallOptions options) {
-    collection.checkNamespace(options.namespace());
+    collection.ref.checkNamespace(options.namespace());
     return PointsFlows.append(core, name, tags, points, options);
   }
 
@@ -231,7 +259,8 @@ public final class StandaloneFlows<T> {
     return Step.recovering(
         flow,
         error -> {
-          if (!HandleFlows.isMissingCollection(error)) {
+          if (!(error instanceof CollectionNotFoundException
+              || error instanceof NamespaceNotFoundException)) {
             throw error;
           }
           return otherwise.get();

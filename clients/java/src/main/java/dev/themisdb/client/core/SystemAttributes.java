@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Separates the system attributes {@code _key}, {@code _id} and {@code _rev} from a document.
  *
  * <p>The server derives these attributes and never stores them. Stripping them lets a document that
- * was read be written back. Conflicting keys in a map or tree are an error. For an application
- * object the target key wins, so that it can be stored as a copy.
+ * was read be written back.
  *
  * @param address the address in the document, or null if it has none
  * @param document the remaining fields
@@ -36,7 +35,7 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
    * @param template the URN of any entity of the collection
    */
   static SystemAttributes of(Json json, Object document, Urn template) {
-    Json.Encoded encoded = encodeWithKey(json, document);
+    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
     Map<String, JsonNode> attributes = new HashMap<>();
     Json.Encoded rest = extract(encoded, attributes);
     JsonNode key = attributes.get(KEY);
@@ -52,27 +51,10 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
     return new SystemAttributes(address, rest);
   }
 
-  /** Encodes a document that names its own key. That overrides an ID which a read has filled. */
-  static Json.Encoded encodeWithKey(Json json, Object document) {
-    Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
-    return json.fetchedKeys.hasFetchedId(document)
-        ? EncodedFields.extract(encoded, Set.of(ID), new HashMap<>())
-        : encoded;
-  }
-
   /** Encodes a document whose key is given separately: an application object loses its own. */
   static Json.Encoded encodeForKey(Json json, Object document) {
     Json.Encoded encoded = new Json.Encoded(json.encodeDocument(document));
     return isTyped(document) ? extract(encoded, new HashMap<>()) : encoded;
-  }
-
-  /** Strips the system attributes. Those of a map or tree must agree with the target key. */
-  static Json.Encoded strip(Json json, CharSequence key, Object document, Urn template) {
-    SystemAttributes found = of(json, encodeForKey(json, document), template);
-    if (found.address != null) {
-      checkSame(found.address, Address.of(template, key));
-    }
-    return found.document;
   }
 
   /** Whether a document is an application object, whose system attributes a typed read fills. */
@@ -130,13 +112,13 @@ record SystemAttributes(@Nullable Address address, Json.Encoded document) {
     return Address.of(template, text);
   }
 
-  private static void checkSame(Address declared, Address wanted) {
-    if (!declared.urn().equals(wanted.urn())) {
+  private static void checkSame(Address byKey, Address byId) {
+    if (!byKey.urn().equals(byId.urn())) {
       throw new ConfigurationException(
-          "the document's key '"
-              + keyOf(declared)
-              + "' does not match the target key '"
-              + keyOf(wanted)
+          "the document's _key '"
+              + keyOf(byKey)
+              + "' does not match its _id '"
+              + keyOf(byId)
               + "'");
     }
   }

@@ -59,7 +59,7 @@ final class TopologyLoad {
       headers.put("Authorization", "Bearer " + token);
     }
     TopologyView view = router.view();
-    if (view != null && view.etag() != null) {
+    if (view != null && view.etag() != null && view.refusal() == null) {
       headers.put("If-None-Match", view.etag());
     }
     String tableId = view == null || view.tableId() == null ? "none" : view.tableId();

@@ -35,7 +35,7 @@ final class TopologyView {
   private final @Nullable String clusterId;
   private final @Nullable String etag;
   private final @Nullable String tableId;
-  private final boolean honorsQueryKeys;
+  private final @Nullable String refusal;
   private final TokenTable table;
   private final Map<String, NodeLocation> nodes = new LinkedHashMap<>();
   private final Map<String, ShardReplicas> shards = new HashMap<>();
@@ -47,16 +47,7 @@ final class TopologyView {
 
   /** {@code held} is the view whose table id the request named. */
   TopologyView(Topology topology, @Nullable String etag, @Nullable TopologyView held) {
-    // Release 0.3, which sends no packed token table, ignores the idempotency key of a query.
-    this(topology, etag, held, topology.tokenTable() != null);
-  }
-
-  private TopologyView(
-      Topology topology,
-      @Nullable String etag,
-      @Nullable TopologyView held,
-      boolean honorsQueryKeys) {
-    this.honorsQueryKeys = honorsQueryKeys;
+    this.refusal = ServerVersions.refusal(topology.nodes());
     this.epoch = topology.epoch();
     this.clusterId = topology.clusterId();
     this.etag = etag;
@@ -77,13 +68,9 @@ final class TopologyView {
     }
   }
 
-  /** For a request that asked for no packed table, whose response does not show the release. */
-  static TopologyView unpacked(Topology topology, @Nullable TopologyView previous) {
-    return new TopologyView(topology, null, null, previous != null && previous.honorsQueryKeys);
-  }
-
-  boolean honorsQueryKeys() {
-    return honorsQueryKeys;
+  /** Why this SDK cannot use the cluster, or null. */
+  @Nullable String refusal() {
+    return refusal;
   }
 
   private static TokenTable readTable(PackedTokenTable sent, @Nullable TopologyView held) {

@@ -5,7 +5,6 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
-import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.ConfigurationException;
@@ -19,7 +18,6 @@ import dev.themisdb.client.generated.TransactionResult;
 import dev.themisdb.client.placement.TokenTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,9 +72,9 @@ public final class TransactionAttempt {
    *
    * @param core the client's state
    * @param isReadOnly whether it reads one snapshot
-   * @param cascades when its deletes cascade; null for no choice
+   * @param cascades when its deletes cascade
    */
-  public TransactionAttempt(Core core, boolean isReadOnly, @Nullable CascadeTiming cascades) {
+  public TransactionAttempt(Core core, boolean isReadOnly, CascadeTiming cascades) {
     this(core, isReadOnly, cascades, false, null);
   }
 
@@ -84,7 +82,7 @@ public final class TransactionAttempt {
   TransactionAttempt(
       Core core,
       boolean isReadOnly,
-      @Nullable CascadeTiming cascades,
+      CascadeTiming cascades,
       boolean isManaged,
       @Nullable String reservation) {
     if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.root.equals(core.root))) {
@@ -92,8 +90,7 @@ public final class TransactionAttempt {
           "transactions cannot be nested: pass the open transaction on instead");
     }
     this.core = core;
-    this.buffer = new TransactionBuffer(core.options.json());
-    buffer.cascades = cascades;
+    this.buffer = new TransactionBuffer(core.options.json(), cascades);
     this.isReadOnly = isReadOnly;
     this.isManaged = isManaged;
     this.startedAt = core.clock.getAsLong();
@@ -175,14 +172,16 @@ public final class TransactionAttempt {
   }
 
   /**
-   * Returns the flows for one collection; throws InvalidUrnException for invalid names.
+   * Refuses a call that would end an attempt of {@code runTransaction}.
    *
-   * @param model its model, null to look that up
-   * @param name its name
-   * @return their flows
+   * @param method the name of the call
    */
-  public TransactionFlows collection(@Nullable String model, String name) {
-    return new TransactionFlows(this, model, core.options.namespace(), name);
+  public void checkUnmanaged(String method) {
+    if (isManaged) {
+      throw new ConfigurationException(
+          method
+              + "() must not be called in a transaction's function: return to commit, or throw to roll back");
+    }
   }
 
   /**
@@ -308,7 +307,7 @@ public final class TransactionAttempt {
 
   private Step<Boolean> validate(List<TransactionBuffer.Entry> checks) {
     int end = Math.min(checks.size(), TransactionBuffer.CHECKS_MAX);
-    return send(checks.subList(0, end), newKey(), null)
+    return send(checks.subList(0, end), null)
         .then(
             sent ->
                 end == checks.size()
@@ -316,59 +315,33 @@ public final class TransactionAttempt {
                     : validate(checks.subList(end, checks.size())));
   }
 
-  private Map<String, String> newKey() {
-    Map<String, String> header = new HashMap<>();
-    Headers.addKey(core, header, CallOptions.DEFAULT);
-    return header;
-  }
-
   private Step<Boolean> sendWrites() {
+    // This checks the limits, which also hold for the steps.
     List<TransactionBuffer.Entry> operations = buffer.operations();
-    Map<String, String> key = newKey();
     String mode = buffer.mode();
-    boolean isSequential =
-        TransactionBuffer.SEQUENTIAL.equals(mode) || TransactionBuffer.AUTO.equals(mode);
-    return Step.recovering(
-        () -> send(isSequential ? buffer.steps() : operations, key, mode).map(sent -> true),
-        error -> {
-          if (refusesModes(error) && buffer.cascades != CascadeTiming.IMMEDIATE) {
-            // Older nodes get the net writes, which cascade at the commit.
-            return send(operations, key, null).map(sent -> true);
-          }
-          throw error;
-        });
+    boolean isSequential = TransactionBuffer.SEQUENTIAL.equals(mode);
+    return send(isSequential ? buffer.steps() : operations, mode).map(sent -> true);
   }
 
   /** Fetches the cascades of the buffered deletes, and records them in the buffer. */
-  Step<Boolean> previewCascades(Urn wanted) {
+  Step<Boolean> previewCascades() {
     return Step.recovering(
         () ->
-            send(buffer.steps(), newKey(), PREVIEW)
+            send(buffer.steps(), PREVIEW)
                 .map(
                     removed -> {
-                      buffer.recordCascades(removed, wanted);
+                      buffer.recordCascades(removed);
                       return true;
                     }),
         error -> {
-          if (refusesModes(error)) {
-            buffer.recordCascades(List.of(), wanted);
-            return Step.done(true);
-          }
           // The commit would fail in the same way.
           commitError = error;
           throw error;
         });
   }
 
-  private static boolean refusesModes(Throwable error) {
-    return error instanceof ApiException api
-        && api.code().equals("invalid_body")
-        && (api.detail().contains("member 'mode'")
-            || api.problem().path("pointer").asText().equals("/mode"));
-  }
-
   private Step<List<TransactionResult>> send(
-      List<TransactionBuffer.Entry> entries, Map<String, String> key, @Nullable String mode) {
+      List<TransactionBuffer.Entry> entries, @Nullable String mode) {
     List<String> reads = PREVIEW.equals(mode) ? List.of() : buffer.statementReads();
     if (entries.isEmpty() && reads.isEmpty()) {
       return Step.done(List.of());
@@ -376,7 +349,7 @@ public final class TransactionAttempt {
     Operation operation = Operation.COMMIT_TRANSACTION;
     Call call = new Call(operation, operation.path(), core.timeoutNanos(null));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
-    call.headers.putAll(key);
+    Headers.addKey(core, call.headers, CallOptions.DEFAULT);
     call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
     String head = mode == null ? "{" : "{\"mode\":\"" + mode + "\",";
     if (!reads.isEmpty()) {

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBuffer {
 
   static final String SEQUENTIAL = "sequential";
-  static final String AUTO = "auto";
   static final int CHECKS_MAX = 10_000;
   private static final int WRITES_MAX = 10_000;
   private static final int OPERATIONS_MAX = WRITES_MAX + CHECKS_MAX;
@@ -69,10 +68,8 @@ final class TransactionBuffer {
   private int cachedSteps;
   private long stepBytes;
   private boolean hasDelete;
-  private boolean writesAfterDelete;
 
-  /** If the caller chose none, it becomes immediate once a cascade can have been observed. */
-  volatile @Nullable CascadeTiming cascades;
+  private final CascadeTiming cascades;
 
   private boolean mayHideCascades;
 
@@ -84,7 +81,8 @@ final class TransactionBuffer {
 
   private long readCount;
 
-  TransactionBuffer(Json json) {
+  TransactionBuffer(Json json, CascadeTiming cascades) {
+    this.cascades = cascades;
     this.json = json;
   }
 
@@ -162,9 +160,6 @@ final class TransactionBuffer {
       statementReads.add(read);
     }
     readCount = count;
-    if (cascades == null) {
-      cascades = CascadeTiming.IMMEDIATE;
-    }
   }
 
   /** Adds all writes of a statement, or throws TooLargeException. */
@@ -258,13 +253,8 @@ final class TransactionBuffer {
   }
 
   /** Records that the steps so far remove entities, provided that they keep their versions. */
-  synchronized void recordCascades(List<TransactionResult> removed, Urn wanted) {
-    boolean isFreed = removed.stream().anyMatch(item -> item.urn().equals(wanted.toString()));
-    if (!removed.isEmpty() && !isFreed && cascades == null) {
-      return; // the key is taken under either timing, so the choice stays open
-    }
+  synchronized void recordCascades(List<TransactionResult> removed) {
     for (TransactionResult item : removed) {
-      cascades = CascadeTiming.IMMEDIATE;
       Urn urn = Urn.parse(item.urn());
       reads.put(urn, new Read(wasRead(urn) ? version(urn) : item.version(), null));
       Write write = writes.replace(urn, new Write(Op.DELETE, NO_BODY, null));
@@ -311,14 +301,13 @@ final class TransactionBuffer {
     return all;
   }
 
-  /** The mode of the commit: the steps are sent as sequential or auto, the operations otherwise. */
+  /** The mode of the commit: the steps are sent as sequential, the operations otherwise. */
   synchronized @Nullable String mode() {
     if (!dependsOnOrder || defersSteps()) {
       return null;
     }
     boolean fits = steps.size() + unwritten().size() <= OPERATIONS_MAX && stepBytes <= BYTES_MAX;
-    String ordered = cascades == null && writesAfterDelete ? AUTO : SEQUENTIAL;
-    return fits ? ordered : "collapsed";
+    return fits ? SEQUENTIAL : "collapsed";
   }
 
   /** Every write in the order made, then a check for each entity that was only read. */
@@ -394,7 +383,6 @@ final class TransactionBuffer {
     }
     stepBytes += step.body.json().length;
     mayHideCascades |= step.op == Op.DELETE;
-    writesAfterDelete |= hasDelete && step.op != Op.DELETE;
     hasDelete |= step.op == Op.DELETE;
     dependsOnOrder |= merged != null || (hasDelete && stepBytes > 0);
   }

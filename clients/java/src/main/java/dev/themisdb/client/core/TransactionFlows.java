@@ -2,6 +2,7 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.Consistency;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.Urn;
@@ -17,12 +18,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reads and writes of a transaction in one collection, as flows. */
-public final class TransactionFlows {
+final class TransactionFlows {
 
   private static final ReadOptions STRONG =
       ReadOptions.builder().consistency(Consistency.STRONG).build();
@@ -31,95 +31,53 @@ public final class TransactionFlows {
   private final Core core;
   private final Json json;
   private final TransactionBuffer buffer;
-  private final @Nullable String model;
+  private final CollectionRef ref;
+  private final CollectionRef edgeRef;
   private final String namespace;
   private final String name;
   private final boolean writesEdges;
 
-  TransactionFlows(
-      TransactionAttempt attempt, @Nullable String model, String namespace, String name) {
-    this(attempt, model, namespace, name, false);
+  TransactionFlows(TransactionAttempt attempt, CollectionRef ref, CollectionRef edgeRef) {
+    this(attempt, ref, edgeRef, false);
   }
 
   private TransactionFlows(
-      TransactionAttempt attempt,
-      @Nullable String model,
-      String namespace,
-      String name,
-      boolean writesEdges) {
-    // Validates the names.
-    Address.template(model == null ? "document" : model, namespace, name);
+      TransactionAttempt attempt, CollectionRef ref, CollectionRef edgeRef, boolean writesEdges) {
     this.attempt = attempt;
     this.core = attempt.core;
     this.json = core.options.json();
     this.buffer = attempt.buffer;
-    this.model = model;
-    this.namespace = namespace;
-    this.name = name;
+    this.ref = ref;
+    this.edgeRef = edgeRef;
+    this.namespace = ref.namespace();
+    this.name = ref.name();
     this.writesEdges = writesEdges;
   }
 
   /** Returns flows that, for edges, create a missing collection as a graph collection. */
   TransactionFlows writingEdges(boolean areEdges) {
-    return areEdges ? new TransactionFlows(attempt, model, namespace, name, true) : this;
+    return areEdges ? new TransactionFlows(attempt, ref, edgeRef, true) : this;
   }
 
   private String modelIfMissing() {
-    return writesEdges ? "graph" : Objects.requireNonNullElse(core.options.model(), "document");
+    return (writesEdges ? edgeRef : ref).modelIfMissing();
   }
 
-  /**
-   * Returns the flows for the same collection name in another namespace.
-   *
-   * @param scope the namespace
-   * @return its flows
-   */
-  public TransactionFlows in(String scope) {
-    return new TransactionFlows(attempt, model, Checks.name(scope, "namespace"), name, writesEdges);
-  }
-
-  /**
-   * Returns the filter and update flows of this collection.
-   *
-   * @param <T> the document type
-   * @param type the document type
-   * @return the flows
-   */
-  public <T> DocumentFlows<T> documents(TypeReference<T> type) {
-    String assumed = model != null ? model : modelIfMissing();
+  /** Returns the filter and update flows of this collection. */
+  <T> DocumentFlows<T> documents(TypeReference<T> type) {
     return new DocumentFlows<>(
-        core, new CollectionRef(assumed, namespace, name, model == null), type, attempt);
+        core, new CollectionRef(modelIfMissing(), namespace, name), type, attempt);
   }
 
-  /**
-   * Reads a document.
-   *
-   * @param key the key
-   * @return a new copy of the document; empty if there is none
-   */
-  public Step<Optional<ObjectNode>> get(String key) {
-    return get(key, new ClassReference<>(ObjectNode.class));
-  }
-
-  /**
-   * Reads a document as an object.
-   *
-   * @param <T> the object's type
-   * @param key the key
-   * @param type the object's type
-   * @return empty if there is none
-   */
-  public <T> Step<Optional<T>> get(String key, TypeReference<T> type) {
+  /** Reads a new copy of a document. */
+  <T> Step<Optional<T>> get(String key, TypeReference<T> type) {
     return call(
         template -> RowKeys.resolve(core, template, key).then(address -> get(address, type)));
   }
 
   private <T> Step<Optional<T>> get(Address address, TypeReference<T> type) {
     return attempt.isReadOnly
-        ? attempt
-            .snapshot()
-            .then(token -> readAll(List.of(address), new TransactionBuffer(json), token, type))
-            .map(all -> all.get(0))
+        ? readSnapshot(List.of(address), type).map(all -> all.get(0))
         : document(address).map(found -> found.map(one -> decode(one, address, buffer, type)));
   }
 
@@ -130,26 +88,18 @@ public final class TransactionFlows {
     return json.decoder.document(document, type, named, () -> source.version(urn));
   }
 
-  /**
-   * Reads documents, fetching the uncached ones in one batch.
-   *
-   * @param keys strings and UUIDs
-   * @return the documents in input order
-   */
-  public Step<List<Optional<ObjectNode>>> batchGet(Collection<?> keys) {
-    return batchGet(keys, new ClassReference<>(ObjectNode.class));
-  }
-
+  /** Reads documents in input order, fetching the uncached ones in one batch. */
   <T> Step<List<Optional<T>>> batchGet(Collection<?> keys, TypeReference<T> type) {
-    // Snapshot reads are already repeatable, so they are neither recorded nor limited.
     return callWithKeys(
         keys,
         wanted ->
-            attempt.isReadOnly
-                ? attempt
-                    .snapshot()
-                    .then(token -> readAll(wanted, new TransactionBuffer(json), token, type))
-                : readAll(wanted, buffer, null, type));
+            attempt.isReadOnly ? readSnapshot(wanted, type) : readAll(wanted, buffer, null, type));
+  }
+
+  /** Snapshot reads are already repeatable, so they are neither recorded nor limited. */
+  private <T> Step<List<Optional<T>>> readSnapshot(List<Address> wanted, TypeReference<T> type) {
+    TransactionBuffer scratch = new TransactionBuffer(json, CascadeTiming.IMMEDIATE);
+    return attempt.snapshot().then(token -> readAll(wanted, scratch, token, type));
   }
 
   /** Buffers deletes, and counts the entities that existed. */
@@ -206,58 +156,21 @@ public final class TransactionFlows {
             });
   }
 
-  /**
-   * Buffers a put.
-   *
-   * @param key the key
-   * @param document the document
-   * @param options its conditions and namespace
-   * @return true
-   */
-  public Step<Boolean> put(String key, Object document, WriteOptions options) {
-    Json.Encoded encoded = SystemAttributes.encodeForKey(json, document);
-    return write(
-        key,
-        options,
-        (template, address) -> {
-          Json.Encoded plain =
-              SystemAttributes.strip(json, SystemAttributes.keyOf(address), encoded, template);
-          return validatePatch(address)
-              .map(
-                  valid -> {
-                    buffer.put(address, plain);
-                    return true;
-                  });
-        });
+  /** Buffers the put of a document without system attributes. */
+  Step<Boolean> put(String key, Json.Encoded document, WriteOptions options) {
+    return write(key, options, address -> replace(address, document));
   }
 
-  /**
-   * Buffers the creation of an entity.
-   *
-   * @param document the document
-   * @return its key
-   */
-  public Step<String> insert(Object document) {
+  /** Buffers the creation of an entity, and yields its key. */
+  Step<String> insert(Json.Encoded document) {
     attempt.checkWritable();
-    Json.Encoded encoded = SystemAttributes.encodeWithKey(json, document);
-    boolean isFetched = json.fetchedKeys.isCopy(document);
     return call(
         template -> {
-          SystemAttributes attributes = SystemAttributes.of(json, encoded, template);
-          Json.Encoded plain = attributes.document();
-          Address own = attributes.address();
-          if (own == null) {
-            return insertWithoutKey(template, plain);
-          }
-          // If a fetched key is taken, the document is a copy.
-          return isFetched
-              ? afterCascades(own)
-                  .then(
-                      found ->
-                          found.isPresent()
-                              ? insertWithoutKey(template, plain)
-                              : create(own, plain))
-              : create(own, plain);
+          SystemAttributes own = SystemAttributes.of(json, document, template);
+          Address address = own.address();
+          return address == null
+              ? insertWithoutKey(template, own.document())
+              : create(address, own.document());
         });
   }
 
@@ -275,57 +188,25 @@ public final class TransactionFlows {
             });
   }
 
-  /**
-   * Buffers a patch.
-   *
-   * @param key the key
-   * @param changes the merge patch
-   * @param options its condition and namespace
-   * @return true
-   */
-  public Step<Boolean> patch(String key, Object changes, WriteOptions options) {
-    EntityFlows.rejectIfAbsent(options);
-    Json.Encoded encoded = SystemAttributes.encodeForKey(json, changes);
-    return write(
-        key,
-        options,
-        (template, address) -> {
-          Json.Encoded plain =
-              SystemAttributes.strip(json, SystemAttributes.keyOf(address), encoded, template);
-          return buffer.patch(address, plain)
-              ? Step.done(true)
-              : read(address.urn()).map(found -> buffer.patch(address, plain));
-        });
-  }
-
-  /**
-   * Buffers a delete.
-   *
-   * @param key the key
-   * @param options its condition and namespace
-   * @return true
-   */
-  public Step<Boolean> delete(String key, WriteOptions options) {
+  /** Buffers a merge patch without system attributes. */
+  Step<Boolean> patch(String key, Json.Encoded changes, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
     return write(
         key,
         options,
-        (template, address) ->
-            validatePatch(address)
-                .map(
-                    valid -> {
-                      buffer.delete(address);
-                      return true;
-                    }));
+        address ->
+            buffer.patch(address, changes)
+                ? Step.done(true)
+                : read(address.urn()).map(found -> buffer.patch(address, changes)));
   }
 
   /** Buffers a delete, and yields whether the entity existed. */
-  Step<Boolean> deleteExisting(String key, WriteOptions options) {
+  Step<Boolean> delete(String key, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
     return write(
         key,
         options,
-        (template, address) ->
+        address ->
             document(address)
                 .map(
                     found -> {
@@ -371,27 +252,23 @@ public final class TransactionFlows {
   }
 
   private Step<Boolean> write(
-      String key, WriteOptions options, BiFunction<Urn, Address, Step<Boolean>> next) {
+      String key, WriteOptions options, Function<Address, Step<Boolean>> next) {
     attempt.checkWritable();
     if (options.timeout() != null || options.idempotencyKey() != null || options.withoutKey()) {
       throw new ConfigurationException(
           "a write in a transaction cannot set a timeout or an idempotency key");
     }
-    TransactionFlows flows = options.namespace() == null ? this : in(options.namespace());
-    return flows.call(
+    return call(
         template ->
             RowKeys.resolve(core, template, key)
                 .then(
                     address ->
-                        checkConditions(address, options)
-                            .then(hold -> next.apply(template, address))));
+                        checkConditions(address, options).then(hold -> next.apply(address))));
   }
 
   private Step<String> model() {
     String scope = namespace + "/" + name;
-    if (model != null) {
-      return Step.done(model);
-    }
+
     // The first write decides on the model of a missing collection, whatever earlier reads assumed.
     String written = buffer.writtenModel(scope);
     String known = written != null || writesEdges ? written : attempt.models.get(scope);
@@ -471,7 +348,7 @@ public final class TransactionFlows {
         .then(
             found ->
                 found.isPresent() && buffer.needsPreview()
-                    ? attempt.previewCascades(address.urn()).map(done -> known(address))
+                    ? attempt.previewCascades().map(done -> known(address))
                     : Step.done(found));
   }
 

@@ -5,7 +5,6 @@ import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.ConfigurationException;
-import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.TransactionBegin;
 import dev.themisdb.client.generated.TransactionEffects;
@@ -127,7 +126,7 @@ final class TransactionRequests {
               buffer.recordStatementReads(
                   api.problem().path("reads").textValue(), buffer.readCount());
             }
-            throw explained(error, "a query in a transaction");
+            throw error;
           });
     }
   }
@@ -140,13 +139,8 @@ final class TransactionRequests {
             Operation.BEGIN_TRANSACTION,
             new TransactionBegin(true, null),
             core.timeoutNanos(null));
-    return Step.recovering(
-        () ->
-            RetryLoop.perform(core, call)
-                .map(reply -> token(reply).orElseThrow(() -> reply.malformed("it has no token"))),
-        error -> {
-          throw explained(error, "a read-only transaction");
-        });
+    return RetryLoop.perform(core, call)
+        .map(reply -> token(reply).orElseThrow(() -> reply.malformed("it has no token")));
   }
 
   /**
@@ -201,12 +195,5 @@ final class TransactionRequests {
     call.body = Json.encodeModel(body);
     call.namespace = core.options.namespace();
     return call;
-  }
-
-  /** Turns the error for an unknown route into advice to upgrade. */
-  static ThemisException explained(ThemisException error, String feature) {
-    return error instanceof ApiException api && api.code().equals("route_not_found")
-        ? new ConfigurationException(feature + " needs ThemisDB 0.5 or later: upgrade every node")
-        : error;
   }
 }

@@ -21,7 +21,6 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.themisdb.client.core.LosslessDeserializer.Tolerance;
 import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -46,36 +45,17 @@ final class TypedDecoder {
   private final ObjectMapper mapper;
   private final ObjectReader lenient;
   private final ObjectReader strict;
-  private final ObjectReader strictForQueries;
-  private final FetchedKeys fetchedKeys;
-  private final @Nullable Boolean fillKeys;
   private final Map<Type, Set<String>> fieldsByType = new ConcurrentHashMap<>();
   private final Map<Type, DroppedValues> droppedByType = new ConcurrentHashMap<>();
 
-  TypedDecoder(
-      ObjectMapper mapper,
-      FetchedKeys fetchedKeys,
-      @Nullable Boolean fillKeys,
-      @Nullable Boolean strictReads) {
+  TypedDecoder(ObjectMapper mapper) {
     this.mapper = mapper;
-    this.fetchedKeys = fetchedKeys;
-    this.fillKeys = fillKeys;
     ObjectReader reader = mapper.reader().withHandler(new UnknownFieldHandler());
-    this.lenient = reader.withAttribute(Tolerance.class, Tolerance.ALL);
-    this.strict =
-        strictReads == null || strictReads
-            ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            : lenient;
-    this.strictForQueries =
-        strictReads == null ? strict.withAttribute(Tolerance.class, Tolerance.NULL) : strict;
+    this.lenient = reader.withAttribute(LosslessDeserializer.ALREADY_CHECKED, true);
+    this.strict = reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
   }
 
-  /** Converts a row of AQL, in which a missing attribute has become null. */
-  <T> T queryRow(JsonNode row, TypeReference<T> type) {
-    return convert(row, type, strictForQueries);
-  }
-
-  /** Converts a row that is a stored document or a count. */
+  /** Converts a row of a query or a stored document. */
   <T> T row(JsonNode row, TypeReference<T> type) {
     if (type instanceof DocumentType && row instanceof ObjectNode document) {
       Set<String> wanted = filledFields(type);
@@ -85,7 +65,7 @@ final class TypedDecoder {
         }
       }
     }
-    return convert(row, type, strict);
+    return convert(row, type);
   }
 
   /**
@@ -94,11 +74,11 @@ final class TypedDecoder {
   Object element(JsonNode value, FieldResolver.Field field) {
     List<FieldCodec> codecs = field.codecs().stream().filter(FieldCodec::isElement).toList();
     if (codecs.stream().map(codec -> codec.type).distinct().count() != 1) {
-      return decode(value, new ClassReference<>(Object.class), strict);
+      return decode(value, new ClassReference<>(Object.class));
     }
     FieldCodec codec = codecs.get(0);
     if (!codec.hasOwnFormat()) {
-      return decode(value, codec.typeReference(), strict);
+      return decode(value, codec.typeReference());
     }
     try {
       return codec.decodeOwnFormat(value);
@@ -109,7 +89,7 @@ final class TypedDecoder {
   }
 
   @SuppressWarnings({"NullAway", "unchecked"}) // typed rows may be null; isInstance checks the cast
-  private <T> T convert(JsonNode row, TypeReference<T> type, ObjectReader reader) {
+  private <T> T convert(JsonNode row, TypeReference<T> type) {
     if (type.getType() instanceof Class<?> raw
         && JsonNode.class.isAssignableFrom(raw)
         && raw.isInstance(row)) {
@@ -117,7 +97,7 @@ final class TypedDecoder {
     }
     return row.isNull() && !mapper.constructType(type.getType()).isReferenceType()
         ? null
-        : decode(row, type, reader);
+        : decode(row, type);
   }
 
   /**
@@ -127,29 +107,16 @@ final class TypedDecoder {
       ObjectNode document, TypeReference<T> type, Address address, LongSupplier version) {
     Set<String> fields = filledFields(type);
     String key = SystemAttributes.keyOf(address);
-    boolean isOfHandle = type instanceof HandleType || type instanceof DocumentType;
-    boolean fills = isOfHandle || fillKeys == null || fillKeys;
-    if (fills && fields.contains("_key")) {
-      // A new object, which FetchedKeys can tell from the caller's own string.
-      document.put("_key", String.valueOf(key.toCharArray()));
+    if (fields.contains("_key")) {
+      document.put("_key", key);
     }
-    if (fills && fields.contains("_id")) {
+    if (fields.contains("_id")) {
       document.put("_id", address.urn().collection() + "/" + key);
     }
     if (fields.contains("_rev") && version.getAsLong() > 0) {
       document.put("_rev", Long.toString(version.getAsLong()));
     }
-    T value = row(document, type);
-    if (fillKeys == null && !isOfHandle && (fields.contains("_key") || fields.contains("_id"))) {
-      // The retained tree needs strings of its own, or the result's would never be collected.
-      for (String name : List.of("_key", "_id")) {
-        if (document.has(name)) {
-          document.put(name, String.valueOf(document.path(name).asText().toCharArray()));
-        }
-      }
-      fetchedKeys.mark(value, () -> row(document, type));
-    }
-    return value;
+    return row(document, type);
   }
 
   /** Returns what the reads of a type have dropped. */
@@ -185,10 +152,10 @@ final class TypedDecoder {
     return fields;
   }
 
-  private <T> T decode(JsonNode tree, TypeReference<T> type, ObjectReader reader) {
+  private <T> T decode(JsonNode tree, TypeReference<T> type) {
     String reason = "the deserializer returned null";
     try {
-      T value = readExactly(tree, type, reader.withAttribute(DroppedValues.class, dropped(type)));
+      T value = readExactly(tree, type, strict.withAttribute(DroppedValues.class, dropped(type)));
       if (value != null) {
         return value;
       }

@@ -93,7 +93,7 @@ public final class ValueEncoding {
     }
     return own.copy()
         .setNodeFactory(new JsonNodeFactory(/* bigDecimalExact= */ true))
-        .registerModules(new JavaTimeModule(), new Jdk8Module(), module);
+        .registerModules(new JavaTimeModule(), new Jdk8Module(), new OwnCodecsFirst(own), module);
   }
 
   private static String number(Object value) {
@@ -242,17 +242,13 @@ public final class ValueEncoding {
       boolean isDefaultDate =
           deserializer.getClass().getEnclosingClass() == DateDeserializers.class
               && config.getDateFormat() instanceof StdDateFormat;
-      return isDefaultDate
-          ? new LegacyTimeDeserializer(deserializer)
-          : readingSeconds(deserializer);
+      if (isDefaultDate) {
+        return new LegacyTimeDeserializer(deserializer);
+      }
+      return deserializer.equals(DurationDeserializer.INSTANCE)
+          ? new SecondsDeserializer(deserializer)
+          : deserializer;
     }
-  }
-
-  /** Makes Jackson's deserializer of durations read this encoding, and returns others unchanged. */
-  static JsonDeserializer<?> readingSeconds(JsonDeserializer<?> deserializer) {
-    return deserializer.equals(DurationDeserializer.INSTANCE)
-        ? new SecondsDeserializer(deserializer)
-        : deserializer;
   }
 
   /** Jackson's own reading of a number depends on its version and on the mapper's features. */

@@ -71,28 +71,4 @@ public record AccessToken(
     Objects.requireNonNull(expiresAt, "expires_at");
     queryParameters = queryParameters == null ? null : List.copyOf(queryParameters);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param tokenId its id
-   * @param user its user
-   * @param kind whether a login created it
-   * @param description what it is for; may be empty
-   * @param namespaces the namespaces to which it is limited, if any; null if absent
-   * @param readOnly whether it is limited to reading
-   * @param createdAt when it was created (RFC 3339)
-   * @param expiresAt when it expires (RFC 3339)
-   */
-  public AccessToken(
-      String tokenId,
-      String user,
-      String kind,
-      String description,
-      @Nullable List<String> namespaces,
-      boolean readOnly,
-      Instant createdAt,
-      Instant expiresAt) {
-    this(tokenId, user, kind, description, namespaces, readOnly, createdAt, expiresAt, null, null);
-  }
 }

@@ -47,23 +47,4 @@ public record AccessTokenCreate(
     namespaces = namespaces == null ? null : List.copyOf(namespaces);
     queryParameters = queryParameters == null ? null : List.copyOf(queryParameters);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param user its user. Default: the caller; null if absent
-   * @param ttlS its lifetime in seconds. Default: 90 days; null if absent
-   * @param namespaces limits it to these namespaces, without any right to the cluster; null if
-   *     absent
-   * @param readOnly limits it to reading; null if absent
-   * @param description what it is for; null if absent
-   */
-  public AccessTokenCreate(
-      @Nullable String user,
-      @Nullable Integer ttlS,
-      @Nullable List<String> namespaces,
-      @Nullable Boolean readOnly,
-      @Nullable String description) {
-    this(user, ttlS, namespaces, readOnly, description, null, null);
-  }
 }

@@ -77,43 +77,6 @@ public record AccessTokenCreated(
   }
 
   /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param token the token itself. A secret; it is not shown again
-   * @param tokenId its id
-   * @param user its user
-   * @param kind whether a login created it
-   * @param description what it is for; may be empty
-   * @param namespaces the namespaces to which it is limited, if any; null if absent
-   * @param readOnly whether it is limited to reading
-   * @param createdAt when it was created (RFC 3339)
-   * @param expiresAt when it expires (RFC 3339)
-   */
-  public AccessTokenCreated(
-      String token,
-      String tokenId,
-      String user,
-      String kind,
-      String description,
-      @Nullable List<String> namespaces,
-      boolean readOnly,
-      Instant createdAt,
-      Instant expiresAt) {
-    this(
-        token,
-        tokenId,
-        user,
-        kind,
-        description,
-        namespaces,
-        readOnly,
-        createdAt,
-        expiresAt,
-        null,
-        null);
-  }
-
-  /**
    * Returns a description with secrets redacted.
    *
    * @return the components as text

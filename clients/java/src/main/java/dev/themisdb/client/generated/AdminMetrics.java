@@ -61,41 +61,4 @@ public record AdminMetrics(
     Objects.requireNonNull(raft, "raft");
     Objects.requireNonNull(process, "process");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param nodeId the node that they describe; null if absent
-   * @param timestampMs when they were taken, in milliseconds since 1970
-   * @param intervalMs the interval between points in milliseconds
-   * @param queryLatencyP95 the 95th percentile of request latency in milliseconds, the oldest point
-   *     first
-   * @param throughput requests per second, the oldest point first
-   * @param operations totals since the start, by operation, in the order of their names
-   * @param storage storage engine metrics
-   * @param raft metrics of the Raft groups on this node
-   * @param process process metrics
-   */
-  public AdminMetrics(
-      @Nullable String nodeId,
-      long timestampMs,
-      long intervalMs,
-      List<Point> queryLatencyP95,
-      List<Point> throughput,
-      List<OperationFigures> operations,
-      ObjectNode storage,
-      ObjectNode raft,
-      ObjectNode process) {
-    this(
-        nodeId,
-        timestampMs,
-        intervalMs,
-        queryLatencyP95,
-        throughput,
-        operations,
-        storage,
-        raft,
-        process,
-        null);
-  }
 }

@@ -15,10 +15,7 @@ public enum ArrayMatching {
   ELEMENTS("elements"),
 
   /** {@code whole}. */
-  WHOLE("whole"),
-
-  /** {@code checked}. */
-  CHECKED("checked");
+  WHOLE("whole");
 
   private final String wire;
 

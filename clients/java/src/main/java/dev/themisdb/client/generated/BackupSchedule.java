@@ -43,16 +43,4 @@ public record BackupSchedule(
     items = List.copyOf(items);
     lineage = lineage == null ? null : List.copyOf(lineage);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param intervalS the time between backups; absent if this node has no schedule; null if absent
-   * @param failure the node and the reason, if the last attempt failed; null if absent
-   * @param items the last backups, newest first. Some may have expired
-   */
-  public BackupSchedule(
-      @Nullable Integer intervalS, @Nullable String failure, List<ScheduledBackup> items) {
-    this(intervalS, failure, items, null, null, null);
-  }
 }

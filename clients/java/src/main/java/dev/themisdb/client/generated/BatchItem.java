@@ -42,17 +42,4 @@ public record BatchItem(
       throw new IllegalArgumentException("exactly one of version and error must be set");
     }
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param urn the URN, normalized; as it was sent if it is not a URN
-   * @param version the version that was read or written; null if absent
-   * @param doc the document that was read; null if absent
-   * @param error why this item failed; null if absent
-   */
-  public BatchItem(
-      String urn, @Nullable Long version, @Nullable ObjectNode doc, @Nullable ItemError error) {
-    this(urn, version, doc, null, error);
-  }
 }

@@ -64,24 +64,4 @@ public record ChangeRecord(
     Objects.requireNonNull(urn, "urn");
     Objects.requireNonNull(position, "position");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param type what happened
-   * @param key the entity's name, or its uuid if it has none
-   * @param urn its URN
-   * @param version the version of the write
-   * @param document for a put, the whole document as this write left it; null if absent
-   * @param position where to resume after this change. It is opaque
-   */
-  public ChangeRecord(
-      String type,
-      String key,
-      String urn,
-      long version,
-      @Nullable ObjectNode document,
-      String position) {
-    this(type, key, urn, version, document, position, null, null, null, null);
-  }
 }

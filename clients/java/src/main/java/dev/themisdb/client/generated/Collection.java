@@ -63,47 +63,4 @@ public record Collection(
     referencedBy = referencedBy == null ? null : List.copyOf(referencedBy);
     pendingDeletes = pendingDeletes == null ? null : List.copyOf(pendingDeletes);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param namespace the namespace it is in
-   * @param model its model, fixed when it was created
-   * @param id a number that is unique in the cluster and never reused
-   * @param options its options
-   * @param createdAt when it was created (RFC 3339)
-   */
-  public Collection(
-      String name,
-      String namespace,
-      String model,
-      long id,
-      CollectionOptions options,
-      Instant createdAt) {
-    this(name, namespace, model, id, options, createdAt, null, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param namespace the namespace it is in
-   * @param model its model, fixed when it was created
-   * @param id a number that is unique in the cluster and never reused
-   * @param options its options
-   * @param createdAt when it was created (RFC 3339)
-   * @param referencedBy the foreign keys that refer to it; missing if there are none; null if
-   *     absent
-   */
-  public Collection(
-      String name,
-      String namespace,
-      String model,
-      long id,
-      CollectionOptions options,
-      Instant createdAt,
-      @Nullable List<Referrer> referencedBy) {
-    this(name, namespace, model, id, options, createdAt, referencedBy, null);
-  }
 }

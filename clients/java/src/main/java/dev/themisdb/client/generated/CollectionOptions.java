@@ -41,32 +41,4 @@ public record CollectionOptions(
   public CollectionOptions {
     Objects.requireNonNull(description, "description");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param description what it is for
-   * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
-   * @param changeFeed whether its change feed can be read
-   */
-  public CollectionOptions(String description, int cacheMaxAgeS, boolean changeFeed) {
-    this(description, cacheMaxAgeS, changeFeed, null, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param description what it is for
-   * @param cacheMaxAgeS how many seconds a client may cache a document; 0 means always revalidate
-   * @param changeFeed whether its change feed can be read
-   * @param pointsRetentionDays the retention of time-series points in days. If missing, they never
-   *     expire; null if absent
-   */
-  public CollectionOptions(
-      String description,
-      int cacheMaxAgeS,
-      boolean changeFeed,
-      @Nullable Integer pointsRetentionDays) {
-    this(description, cacheMaxAgeS, changeFeed, pointsRetentionDays, null);
-  }
 }

@@ -23,33 +23,4 @@ public record CollectionOptionsChange(
     @JsonProperty("cache_max_age_s") @Nullable Integer cacheMaxAgeS,
     @JsonProperty("change_feed") @Nullable Boolean changeFeed,
     @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays,
-    @JsonProperty("change_images") @Nullable Boolean changeImages) {
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param description what it is for. Initially empty; null if absent
-   * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
-   * @param changeFeed whether its change feed can be read. Initially true; null if absent
-   */
-  public CollectionOptionsChange(
-      @Nullable String description, @Nullable Integer cacheMaxAgeS, @Nullable Boolean changeFeed) {
-    this(description, cacheMaxAgeS, changeFeed, null, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param description what it is for. Initially empty; null if absent
-   * @param cacheMaxAgeS how many seconds a client may cache a document. Initially 0; null if absent
-   * @param changeFeed whether its change feed can be read. Initially true; null if absent
-   * @param pointsRetentionDays the retention of time-series points in UTC days; 0 keeps them
-   *     forever. Initially 0; null if absent
-   */
-  public CollectionOptionsChange(
-      @Nullable String description,
-      @Nullable Integer cacheMaxAgeS,
-      @Nullable Boolean changeFeed,
-      @Nullable Integer pointsRetentionDays) {
-    this(description, cacheMaxAgeS, changeFeed, pointsRetentionDays, null);
-  }
-}
+    @JsonProperty("change_images") @Nullable Boolean changeImages) {}

@@ -60,33 +60,4 @@ public record DocumentWrite(
     Objects.requireNonNull(op, "op");
     Objects.requireNonNull(collection, "collection");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param op what to do
-   * @param namespace the namespace. Default: {@code default}; null if absent
-   * @param collection the collection
-   * @param key for {@code update}, the name or uuid of the document; null if absent
-   * @param filter for {@code update_where} and {@code delete_where}, at least one condition; null
-   *     if absent
-   * @param changes for {@code update} and {@code update_where}, at least one change; null if absent
-   * @param ifMatch for {@code update}, the version that the document must have; null if absent
-   * @param upsert for {@code update}, whether to create a missing document. Default: false; null if
-   *     absent
-   * @param model for {@code update}, the model of a collection that {@code upsert} creates.
-   *     Default: document; null if absent
-   */
-  public DocumentWrite(
-      DocumentWriteOp op,
-      @Nullable String namespace,
-      String collection,
-      @Nullable String key,
-      @Nullable ObjectNode filter,
-      @Nullable DocumentChanges changes,
-      @Nullable Long ifMatch,
-      @Nullable Boolean upsert,
-      @Nullable Model model) {
-    this(op, namespace, collection, key, filter, changes, ifMatch, upsert, model, null);
-  }
 }

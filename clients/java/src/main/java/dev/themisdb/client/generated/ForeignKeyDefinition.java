@@ -46,24 +46,4 @@ public record ForeignKeyDefinition(
     Objects.requireNonNull(references, "references");
     referencedFields = referencedFields == null ? null : List.copyOf(referencedFields);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param fields the referring attributes: one, or one for each attribute of a compound primary
-   *     key
-   * @param references the parent collection; it may be the same one
-   * @param referencedFields the parent's attribute for each of {@code fields}. They must make up
-   *     its primary key, which is the default; null if absent
-   * @param onDelete what the delete of a parent does. By default restrict; null if absent
-   * @param name its name. By default it is derived from the fields; null if absent
-   */
-  public ForeignKeyDefinition(
-      List<String> fields,
-      String references,
-      @Nullable List<String> referencedFields,
-      @Nullable OnDelete onDelete,
-      @Nullable String name) {
-    this(fields, references, referencedFields, onDelete, name, null);
-  }
 }

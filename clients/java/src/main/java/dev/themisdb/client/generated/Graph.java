@@ -66,22 +66,4 @@ public record Graph(
     Objects.requireNonNull(createdAt, "created_at");
     violating = violating == null ? null : List.copyOf(violating);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param namespace the namespace it is in
-   * @param edgeDefinitions its collections of edges
-   * @param orphanCollections collections of entities that need not have edges
-   * @param createdAt when it was created
-   */
-  public Graph(
-      String name,
-      String namespace,
-      List<GraphEdges> edgeDefinitions,
-      List<String> orphanCollections,
-      Instant createdAt) {
-    this(name, namespace, edgeDefinitions, orphanCollections, createdAt, null, null, null, null);
-  }
 }

@@ -40,16 +40,4 @@ public record GraphCreate(
     edgeDefinitions = List.copyOf(edgeDefinitions);
     orphanCollections = orphanCollections == null ? null : List.copyOf(orphanCollections);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param edgeDefinitions its collections of edges
-   * @param orphanCollections collections of entities that need not have edges; null if absent
-   */
-  public GraphCreate(
-      String name, List<EdgeDefinition> edgeDefinitions, @Nullable List<String> orphanCollections) {
-    this(name, edgeDefinitions, orphanCollections, null);
-  }
 }

@@ -42,15 +42,4 @@ public record GraphPath(
     nodeIds = nodeIds == null ? null : List.copyOf(nodeIds);
     edgeIds = edgeIds == null ? null : List.copyOf(edgeIds);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param nodes the URNs of the entities, from the start to the target
-   * @param edges the URNs of the edges between them
-   * @param weight the total weight of its edges; without a {@code weight}, their number
-   */
-  public GraphPath(List<String> nodes, List<String> edges, double weight) {
-    this(nodes, edges, weight, null, null);
-  }
 }

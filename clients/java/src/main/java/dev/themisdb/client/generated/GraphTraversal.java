@@ -54,30 +54,4 @@ public record GraphTraversal(
   public GraphTraversal {
     Objects.requireNonNull(start, "start");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param start the entity to begin at: its URN, or its collection and key as in {@code
-   *     airports/JFK}
-   * @param maxDepth the maximum depth in edges. Default: 3; null if absent
-   * @param edgeType the collection of the edges to follow. Default: all collections of model graph
-   *     in the namespace; null if absent
-   * @param minDepth the minimum depth in edges. Default: 1; null if absent
-   * @param direction how edges are followed. Default: outbound; null if absent
-   * @param limit the maximum number of entities. Default: all; more than 100,000 is an error; null
-   *     if absent
-   * @param namespace the namespace of the collections, unless {@code start} is a URN in another.
-   *     Default: {@code default}; null if absent
-   */
-  public GraphTraversal(
-      String start,
-      @Nullable Integer maxDepth,
-      @Nullable String edgeType,
-      @Nullable Integer minDepth,
-      @Nullable EdgeDirection direction,
-      @Nullable Integer limit,
-      @Nullable String namespace) {
-    this(start, maxDepth, edgeType, minDepth, direction, limit, null, namespace);
-  }
 }

@@ -30,13 +30,4 @@ public record Health(
   public Health {
     Objects.requireNonNull(status, "status");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param status always ok; anything else is a Problem
-   */
-  public Health(String status) {
-    this(status, null);
-  }
 }

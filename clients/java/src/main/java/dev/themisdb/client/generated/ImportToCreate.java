@@ -31,14 +31,4 @@ public record ImportToCreate(
   public ImportToCreate {
     Objects.requireNonNull(fileName, "file_name");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param fileName the file's name
-   * @param size its size in bytes. An empty file is rejected unless that is allowed
-   */
-  public ImportToCreate(String fileName, long size) {
-    this(fileName, size, null);
-  }
 }

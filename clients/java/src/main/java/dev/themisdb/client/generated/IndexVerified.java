@@ -38,28 +38,4 @@ public record IndexVerified(
     nodes = List.copyOf(nodes);
     missing = List.copyOf(missing);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param sound whether the index is correct on all responding nodes
-   * @param nodes the result on each node
-   * @param missing nodes that did not respond
-   */
-  public IndexVerified(boolean sound, List<IndexOnNode> nodes, List<String> missing) {
-    this(sound, nodes, missing, null, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param sound whether the index is correct on all responding nodes
-   * @param nodes the result on each node
-   * @param missing nodes that did not respond
-   * @param claims for a unique index that is built, its claims in all shards; null if absent
-   */
-  public IndexVerified(
-      boolean sound, List<IndexOnNode> nodes, List<String> missing, @Nullable IndexClaims claims) {
-    this(sound, nodes, missing, claims, null);
-  }
 }

@@ -40,27 +40,4 @@ public record ListedEntity(
   public ListedEntity {
     Objects.requireNonNull(urn, "urn");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param urn its URN
-   * @param version its version
-   * @param doc its document, unless only versions were requested; null if absent
-   */
-  public ListedEntity(String urn, long version, @Nullable ObjectNode doc) {
-    this(urn, version, null, doc, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param urn its URN
-   * @param version its version
-   * @param name its name, if it has one; null if absent
-   * @param doc its document, unless only versions were requested; null if absent
-   */
-  public ListedEntity(String urn, long version, @Nullable String name, @Nullable ObjectNode doc) {
-    this(urn, version, name, doc, null);
-  }
 }

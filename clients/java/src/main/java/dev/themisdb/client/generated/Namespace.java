@@ -51,15 +51,4 @@ public record Namespace(
     Objects.requireNonNull(options, "options");
     Objects.requireNonNull(createdAt, "created_at");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param options its options
-   * @param createdAt when it was created (RFC 3339)
-   */
-  public Namespace(String name, NamespaceOptions options, Instant createdAt) {
-    this(name, options, createdAt, null, null, null);
-  }
 }

@@ -28,14 +28,4 @@ public record NamespaceCreate(
   public NamespaceCreate {
     Objects.requireNonNull(name, "name");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param name its name
-   * @param options its options; null if absent
-   */
-  public NamespaceCreate(String name, @Nullable NamespaceOptionsChange options) {
-    this(name, options, null);
-  }
 }

@@ -18,13 +18,4 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NamespaceOptions(
     @JsonProperty(value = "auto_create_collections", required = true) boolean autoCreateCollections,
-    @JsonProperty("query_consistency") @Nullable String queryConsistency) {
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param autoCreateCollections whether the first write into an unknown collection creates it
-   */
-  public NamespaceOptions(boolean autoCreateCollections) {
-    this(autoCreateCollections, null);
-  }
-}
+    @JsonProperty("query_consistency") @Nullable String queryConsistency) {}

@@ -17,14 +17,4 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NamespaceOptionsChange(
     @JsonProperty("auto_create_collections") @Nullable Boolean autoCreateCollections,
-    @JsonProperty("query_consistency") @Nullable QueryConsistency queryConsistency) {
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param autoCreateCollections whether the first write into an unknown collection creates it.
-   *     Initially the server's setting; null if absent
-   */
-  public NamespaceOptionsChange(@Nullable Boolean autoCreateCollections) {
-    this(autoCreateCollections, null);
-  }
-}
+    @JsonProperty("query_consistency") @Nullable QueryConsistency queryConsistency) {}

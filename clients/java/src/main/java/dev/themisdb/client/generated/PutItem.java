@@ -34,15 +34,4 @@ public record PutItem(
     Objects.requireNonNull(urn, "urn");
     Objects.requireNonNull(doc, "doc");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param urn its URN
-   * @param doc its document
-   * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
-   */
-  public PutItem(String urn, ObjectNode doc, @Nullable Long ifMatch) {
-    this(urn, doc, null, ifMatch);
-  }
 }

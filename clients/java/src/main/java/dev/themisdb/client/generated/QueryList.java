@@ -35,14 +35,4 @@ public record QueryList(
     missing = List.copyOf(missing);
     statements = statements == null ? null : List.copyOf(statements);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param items the queries
-   * @param missing the nodes that did not respond
-   */
-  public QueryList(List<QueryInfo> items, List<String> missing) {
-    this(items, missing, null);
-  }
 }

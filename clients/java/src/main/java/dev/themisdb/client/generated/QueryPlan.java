@@ -57,25 +57,6 @@ public record QueryPlan(
   }
 
   /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param text the human-readable plan, one step per line
-   * @param steps the steps in pipeline order; a subquery's steps are nested deeper, before the step
-   *     that uses them
-   * @param rules the rules that changed the plan
-   * @param collections the collections read and written
-   * @param warnings warnings from planning
-   */
-  public QueryPlan(
-      String text,
-      List<QueryStep> steps,
-      List<String> rules,
-      List<QueryCollection> collections,
-      List<QueryWarning> warnings) {
-    this(text, steps, rules, collections, warnings, null, null);
-  }
-
-  /**
    * Returns the human-readable text.
    *
    * @return the text

@@ -51,22 +51,4 @@ public record QueryResult(
     results = List.copyOf(results);
     Objects.requireNonNull(extra, "extra");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param queryId the id of the query
-   * @param results the rows, each any JSON value
-   * @param cursor the cursor for the next rows; missing in the last response; null if absent
-   * @param count the total number of rows, if requested; null if absent
-   * @param extra warnings, statistics and the profile
-   */
-  public QueryResult(
-      String queryId,
-      List<JsonNode> results,
-      @Nullable String cursor,
-      @Nullable Long count,
-      QueryExtra extra) {
-    this(queryId, results, cursor, count, extra, null, null);
-  }
 }

@@ -63,44 +63,4 @@ public record RebalanceMove(
     Objects.requireNonNull(state, "state");
     namespaces = namespaces == null ? null : List.copyOf(namespaces);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param source the shard that gives
-   * @param target the shard that receives
-   * @param state how far it is
-   * @param phase the step of a running move, for display; null if absent
-   * @param waitingFor why a pending move cannot start yet; null if absent
-   * @param error why it failed; null if absent
-   * @param share the fraction of all key hashes that it moves
-   * @param copiedBytes what it has copied so far
-   * @param totalBytes an estimate of what it copies in all; never less than {@code copied_bytes}
-   * @param etaS the estimated seconds until it has copied everything; absent while unknown; null if
-   *     absent
-   */
-  public RebalanceMove(
-      String source,
-      String target,
-      String state,
-      @Nullable String phase,
-      @Nullable String waitingFor,
-      @Nullable String error,
-      double share,
-      long copiedBytes,
-      long totalBytes,
-      @Nullable Long etaS) {
-    this(
-        source,
-        target,
-        state,
-        phase,
-        waitingFor,
-        error,
-        share,
-        copiedBytes,
-        totalBytes,
-        etaS,
-        null);
-  }
 }

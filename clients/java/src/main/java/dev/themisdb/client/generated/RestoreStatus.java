@@ -44,18 +44,4 @@ public record RestoreStatus(
     chunks = List.copyOf(chunks);
     notes = List.copyOf(notes);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param restoreId the same for the same plan
-   * @param state what it waits for: chunks, index builds or nothing
-   * @param chunks how many chunks each collection of the plan has received
-   * @param indexed the built fraction of the indexes
-   * @param notes what the operator should know of the result
-   */
-  public RestoreStatus(
-      String restoreId, String state, List<Integer> chunks, double indexed, List<String> notes) {
-    this(restoreId, null, state, chunks, indexed, notes);
-  }
 }

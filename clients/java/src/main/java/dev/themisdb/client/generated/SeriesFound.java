@@ -51,15 +51,4 @@ public record SeriesFound(
     timeNs = timeNs == null ? null : List.copyOf(timeNs);
     infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param tags the tags of the series
-   * @param time the time of each point, or the start of its window; ascending
-   * @param values for each field, an array with one value per time, and null for none
-   */
-  public SeriesFound(ObjectNode tags, List<Long> time, ObjectNode values) {
-    this(tags, time, values, null, null);
-  }
 }

@@ -41,16 +41,4 @@ public record SeriesToAppend(
     Objects.requireNonNull(values, "values");
     infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param tags the tags that identify the series. Default: the series without tags; null if absent
-   * @param time the time of each point
-   * @param values for each field, an array with one value per time: numbers, strings or booleans,
-   *     and null for none
-   */
-  public SeriesToAppend(@Nullable ObjectNode tags, List<JsonNode> time, ObjectNode values) {
-    this(tags, time, values, null);
-  }
 }

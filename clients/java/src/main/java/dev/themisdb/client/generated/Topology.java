@@ -44,36 +44,4 @@ public record Topology(
     shards = List.copyOf(shards);
     tokens = tokens.stream().map(List::copyOf).toList();
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param epoch its epoch
-   * @param nodes the nodes, in the order of their ids
-   * @param shards the shards, in the order of their ids
-   * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
-   *     order. Tokens are unique
-   */
-  public Topology(long epoch, List<Node> nodes, List<Shard> shards, List<List<String>> tokens) {
-    this(epoch, nodes, shards, null, tokens, null);
-  }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param epoch its epoch
-   * @param nodes the nodes, in the order of their ids
-   * @param shards the shards, in the order of their ids
-   * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
-   * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
-   *     order. Tokens are unique
-   */
-  public Topology(
-      long epoch,
-      List<Node> nodes,
-      List<Shard> shards,
-      @Nullable String clusterId,
-      List<List<String>> tokens) {
-    this(epoch, nodes, shards, clusterId, tokens, null);
-  }
 }

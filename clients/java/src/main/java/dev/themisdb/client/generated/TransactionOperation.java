@@ -44,23 +44,4 @@ public record TransactionOperation(
     Objects.requireNonNull(op, "op");
     Objects.requireNonNull(urn, "urn");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param op what to do
-   * @param urn the entity
-   * @param doc for a put, the document; for a patch, the merge patch (RFC 7396); null if absent
-   * @param name for a put, the name that maps to the URN's uuid; it is stored with the entity; null
-   *     if absent
-   * @param ifMatch the version that the entity must have; 0 if it must not exist; null if absent
-   */
-  public TransactionOperation(
-      TransactionOp op,
-      String urn,
-      @Nullable ObjectNode doc,
-      @Nullable String name,
-      @Nullable Long ifMatch) {
-    this(op, urn, doc, name, ifMatch, null);
-  }
 }

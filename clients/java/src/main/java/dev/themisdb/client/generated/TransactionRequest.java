@@ -36,13 +36,4 @@ public record TransactionRequest(
     operations = List.copyOf(operations);
     reads = reads == null ? null : List.copyOf(reads);
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param operations one operation per entity, or the steps of a sequential transaction
-   */
-  public TransactionRequest(List<TransactionOperation> operations) {
-    this(operations, null, null, null);
-  }
 }

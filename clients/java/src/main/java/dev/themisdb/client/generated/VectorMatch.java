@@ -42,16 +42,4 @@ public record VectorMatch(
     Objects.requireNonNull(urn, "urn");
     Objects.requireNonNull(doc, "doc");
   }
-
-  /**
-   * Creates an instance without the fields added in later releases.
-   *
-   * @param uuid its uuid
-   * @param score its similarity score
-   * @param urn its URN
-   * @param doc the document as AQL returns it, without the vector
-   */
-  public VectorMatch(String uuid, double score, String urn, ObjectNode doc) {
-    this(uuid, score, urn, doc, null);
-  }
 }

@@ -23,7 +23,7 @@ final class NodeQueue {
 
   private static final int PARTS_MAX = 64;
 
-  /** How long calls go alone after a proxy or an older node has refused a batch. */
+  /** How long calls go alone after a proxy has refused a batch. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private static final Set<Integer> TRANSIENT_STATUSES = Set.of(401, 429, 502, 503, 504);
@@ -44,7 +44,7 @@ final class NodeQueue {
     this.endpoint = endpoint;
   }
 
-  /** Learns how many parts the node takes; a node before release 0.6 announces none. */
+  /** Learns how many parts the node takes; a proxy may drop the header. */
   Response observe(Response response) {
     String limit = response.header("themis-multiplex");
     try {

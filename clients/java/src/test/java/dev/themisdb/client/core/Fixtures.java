@@ -37,7 +37,7 @@ final class Fixtures {
         Duration.ofSeconds(30),
         "test",
         4,
-        new Json(DefaultMapper.create()),
+        new Json(ValueEncoding.mapper(null)),
         Freshness.UNSPECIFIED,
         Locality.UNKNOWN,
         true,

@@ -98,7 +98,7 @@ class OperandEncoderTest {
 
   private final Json json = new Json(ValueEncoding.mapper(null));
   private final OperandEncoder encoder =
-      new OperandEncoder(json, new DocumentType<>(new ClassReference<>(Order.class)), false);
+      new OperandEncoder(json, new DocumentType<>(new ClassReference<>(Order.class)));
 
   private JsonNode tree(Object expression) {
     return json.document(json.expression(expression));
@@ -170,16 +170,5 @@ class OperandEncoderTest {
     }
     assertThrows(ConfigurationException.class, () -> encoder.paths(List.of("-dew")));
     assertThrows(ConfigurationException.class, () -> encoder.patch(Map.of("payment.expires", DAY)));
-  }
-
-  @Test
-  void olderHandlesAlsoTakeStoredFormsAndUnknownFields() {
-    OperandEncoder older =
-        new OperandEncoder(
-            new Json(DefaultMapper.create()), new ClassReference<>(Order.class), true);
-    Map<String, Object> stored =
-        Map.of("due", "01.03.2026", "dew", 1, "lines.cents", 150, "tags", "a,b");
-    assertEquals(tree(stored), tree(older.filter(stored)));
-    assertJson("{'paid':{'$lt':'2026/03/01'}}", older.filter(Filters.lt("paid", DAY)));
   }
 }

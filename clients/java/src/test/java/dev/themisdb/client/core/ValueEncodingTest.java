@@ -4,8 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -13,6 +20,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -67,7 +75,6 @@ class ValueEncodingTest {
   @Test
   void everyVectorIsWrittenAndRead() throws IOException {
     Json own = new Json(ValueEncoding.mapper(new ObjectMapper()));
-    Json older = new Json(DefaultMapper.create());
     JsonNode vectors =
         new ObjectMapper().readTree(Path.of("../../spec/values/vectors.json").toFile());
     assertEquals(PARSERS.size(), vectors.size());
@@ -78,7 +85,7 @@ class ValueEncodingTest {
         for (Json codec : List.of(json, own)) {
           assertEquals(vector.get("json").textValue(), codec.expression(value).toString());
         }
-        for (Json codec : List.of(json, own, older)) {
+        for (Json codec : List.of(json, own)) {
           assertTrue(
               Objects.deepEquals(value, read(codec, vector, value.getClass())), vector::toString);
         }
@@ -109,5 +116,34 @@ class ValueEncodingTest {
       assertEquals("\"2026-03-01T12:00:00.000Z\"", json.expression(value).toString());
     }
     assertThrows(EncodingException.class, () -> json.expression(Period.ofMonths(1)));
+  }
+
+  @Test
+  void aMappersOwnCodecsWinWithoutJacksonsModuleForTimes() throws IOException {
+    var seconds =
+        new SimpleModule()
+            .addSerializer(
+                Instant.class,
+                new JsonSerializer<>() {
+                  @Override
+                  public void serialize(
+                      Instant value, JsonGenerator out, SerializerProvider provider)
+                      throws IOException {
+                    out.writeString("s" + value.getEpochSecond());
+                  }
+                })
+            .addDeserializer(
+                Instant.class,
+                new JsonDeserializer<>() {
+                  @Override
+                  public Instant deserialize(JsonParser in, DeserializationContext context)
+                      throws IOException {
+                    return Instant.ofEpochSecond(Long.parseLong(in.getText().substring(1)));
+                  }
+                });
+    ObjectMapper mapper = ValueEncoding.mapper(new ObjectMapper().registerModule(seconds));
+    assertEquals(
+        "[\"s0\",60]", mapper.writeValueAsString(List.of(Instant.EPOCH, Duration.ofMinutes(1))));
+    assertEquals(Instant.ofEpochSecond(7), mapper.readValue("\"s7\"", Instant.class));
   }
 }

@@ -65,7 +65,7 @@ public final class Adapter {
     "many_shards",
     "concurrency",
     "draining_close",
-    "upgrade_hints",
+    "version_check",
     "change_images",
     "search",
     "text_search",

@@ -63,9 +63,6 @@ final class ClientOptions {
           builder.hooks(new FailingHooks());
         }
       }
-      case "exact_integers" -> {
-        // Integers are always exact in Java.
-      }
       default -> throw new Unsupported("the option " + name);
     }
   }

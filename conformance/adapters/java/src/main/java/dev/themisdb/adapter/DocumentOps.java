@@ -1,22 +1,19 @@
 package dev.themisdb.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.themisdb.client.AsyncDocumentCollection;
 import dev.themisdb.client.AsyncThemisClient;
-import dev.themisdb.client.AsyncTransactionCollection;
 import dev.themisdb.client.CallOptions;
-import dev.themisdb.client.Filters;
+import dev.themisdb.client.DocumentCollection;
 import dev.themisdb.client.FindOptions;
+import dev.themisdb.client.HandleOptions;
 import dev.themisdb.client.ThemisClient;
-import dev.themisdb.client.TransactionCollection;
 import dev.themisdb.client.Update;
-import dev.themisdb.client.WriteOptions;
-import dev.themisdb.client.generated.ArrayMatching;
+import dev.themisdb.client.UpdateOptions;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,26 +26,21 @@ final class DocumentOps {
   private final String op;
   private final String collection;
   private final String key;
-  private final boolean upsert;
   private final Map<String, ?> filter;
   private final Update update = new Update();
   private final FindOptions find;
-  private final WriteOptions write;
+  private final UpdateOptions updating;
   private final CallOptions call;
 
   DocumentOps(String op, Arguments args) {
     this.op = op;
     collection = args.text("collection");
     key = args.textOrNull("uuid");
-    upsert = args.flag("upsert");
-    Map<String, ?> conditions =
-        args.has("filter") ? Arguments.members(args.node("filter")) : Map.of();
-    String matching = args.textOrNull("array_matching");
-    filter =
-        matching == null
-            ? conditions
-            : Filters.matching(
-                ArrayMatching.valueOf(matching.toUpperCase(Locale.ROOT)), conditions);
+
+    filter = args.has("filter") ? Arguments.members(args.node("filter")) : Map.of();
+    if (op.equals("count") && (args.has("consistency") || args.has("timeout_ms"))) {
+      throw new Unsupported("count with options");
+    }
     args.take("changes", changes -> Arguments.members(changes).forEach(this::addChanges));
     FindOptions.Builder builder = FindOptions.builder().readOptions(args.read());
     args.take("sort", value -> sort(builder, value));
@@ -57,7 +49,8 @@ final class DocumentOps {
     args.take("limit", value -> builder.limit(value.intValue()));
     args.take("after", value -> builder.after(value.textValue()));
     find = builder.build();
-    write = args.write();
+    updating =
+        (args.flag("upsert") ? UpdateOptions.UPSERT : UpdateOptions.DEFAULT).with(args.write());
     call = args.call();
   }
 
@@ -119,56 +112,32 @@ final class DocumentOps {
   }
 
   Object on(ThemisClient client) {
-    var handle =
-        client
-            .collection(collection)
-            .in(Objects.requireNonNullElse(call.namespace(), client.namespace()));
-    return switch (op) {
-      case "find" -> handle.find(filter, find);
-      case "find_one" -> handle.findOne(filter, find);
-      case "count" -> handle.count(filter, find.readOptions());
-      case "update" ->
-          upsert ? handle.upsert(key, update, write) : handle.update(key, update, write);
-      case "update_where" -> handle.updateWhere(filter, update, call);
-      default -> handle.deleteWhere(filter, call);
-    };
+    return on(
+        client.collection(collection, JsonNode.class, new HandleOptions(call.namespace(), null)));
   }
 
-  Object on(TransactionCollection handle) {
+  Object on(DocumentCollection<JsonNode> handle) {
     return switch (op) {
       case "find" -> handle.find(filter, find);
       case "find_one" -> handle.findOne(filter, find);
-      case "count" -> handle.count(filter, find.readOptions());
-      case "update" ->
-          upsert ? handle.upsert(key, update, write) : handle.update(key, update, write);
+      case "count" -> handle.count(filter);
+      case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);
     };
   }
 
   CompletableFuture<?> on(AsyncThemisClient client) {
-    var handle =
-        client
-            .collection(collection)
-            .in(Objects.requireNonNullElse(call.namespace(), client.namespace()));
-    return switch (op) {
-      case "find" -> handle.find(filter, find);
-      case "find_one" -> handle.findOne(filter, find);
-      case "count" -> handle.count(filter, find.readOptions());
-      case "update" ->
-          upsert ? handle.upsert(key, update, write) : handle.update(key, update, write);
-      case "update_where" -> handle.updateWhere(filter, update, call);
-      default -> handle.deleteWhere(filter, call);
-    };
+    return on(
+        client.collection(collection, JsonNode.class, new HandleOptions(call.namespace(), null)));
   }
 
-  CompletableFuture<?> on(AsyncTransactionCollection handle) {
+  CompletableFuture<?> on(AsyncDocumentCollection<JsonNode> handle) {
     return switch (op) {
       case "find" -> handle.find(filter, find);
       case "find_one" -> handle.findOne(filter, find);
-      case "count" -> handle.count(filter, find.readOptions());
-      case "update" ->
-          upsert ? handle.upsert(key, update, write) : handle.update(key, update, write);
+      case "count" -> handle.count(filter);
+      case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);
     };

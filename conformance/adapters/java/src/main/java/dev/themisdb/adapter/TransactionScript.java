@@ -2,12 +2,15 @@ package dev.themisdb.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.AsyncDatabaseTransaction;
 import dev.themisdb.client.AsyncThemisClient;
-import dev.themisdb.client.AsyncTransaction;
 import dev.themisdb.client.CascadeTiming;
+import dev.themisdb.client.DatabaseTransaction;
 import dev.themisdb.client.DocumentPage;
+import dev.themisdb.client.DocumentWrite;
+import dev.themisdb.client.RowOptions;
 import dev.themisdb.client.ThemisClient;
-import dev.themisdb.client.Transaction;
 import dev.themisdb.client.TransactionOptions;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ApiException;
@@ -16,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -26,6 +30,8 @@ final class TransactionScript {
   private static final class Raised extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
+
+  private static final RowOptions<JsonNode> ROWS = RowOptions.of(JsonNode.class);
 
   private final JsonNode steps;
   private final boolean once;
@@ -39,7 +45,7 @@ final class TransactionScript {
     CascadeTiming cascades =
         args.has("cascades")
             ? CascadeTiming.valueOf(args.text("cascades").toUpperCase(Locale.ROOT))
-            : null;
+            : CascadeTiming.IMMEDIATE;
     options = new TransactionOptions(attemptsMax, null, args.flag("read_only"), cascades);
     args.done();
   }
@@ -49,12 +55,10 @@ final class TransactionScript {
       if (!once) {
         return outcome(client.runTransaction(tx -> attempt(client, tx), options));
       }
-      try (Transaction tx =
+      try (DatabaseTransaction tx =
           options.readOnly()
               ? client.readOnlyTransaction()
-              : options.cascades() == null
-                  ? client.transaction()
-                  : client.transaction(options.cascades())) {
+              : client.transaction(options.cascades())) {
         ArrayNode results = attempt(client, tx);
         tx.commit();
         return outcome(results);
@@ -67,12 +71,10 @@ final class TransactionScript {
   CompletableFuture<JsonNode> run(AsyncThemisClient client) {
     CompletableFuture<ArrayNode> done;
     if (once) {
-      AsyncTransaction tx =
+      AsyncDatabaseTransaction tx =
           options.readOnly()
               ? client.readOnlyTransaction()
-              : options.cascades() == null
-                  ? client.transaction()
-                  : client.transaction(options.cascades());
+              : client.transaction(options.cascades());
       done = attempt(client, tx).thenCompose(results -> tx.commit().thenApply(none -> results));
     } else {
       done = client.runTransaction(tx -> attempt(client, tx), options);
@@ -95,7 +97,7 @@ final class TransactionScript {
     return results == null ? found.put("raised", true) : found.set("results", results);
   }
 
-  private ArrayNode attempt(ThemisClient client, Transaction tx) {
+  private ArrayNode attempt(ThemisClient client, DatabaseTransaction tx) {
     attempts++;
     ArrayNode results = Wire.MAPPER.createArrayNode();
     for (JsonNode step : steps) {
@@ -104,7 +106,8 @@ final class TransactionScript {
     return results;
   }
 
-  private CompletableFuture<ArrayNode> attempt(AsyncThemisClient client, AsyncTransaction tx) {
+  private CompletableFuture<ArrayNode> attempt(
+      AsyncThemisClient client, AsyncDatabaseTransaction tx) {
     attempts++;
     var done = CompletableFuture.completedFuture(Wire.MAPPER.createArrayNode());
     for (JsonNode step : steps) {
@@ -118,11 +121,11 @@ final class TransactionScript {
   }
 
   private static Object step(
-      ThemisClient client, Transaction tx, JsonNode step, ArrayNode results) {
+      ThemisClient client, DatabaseTransaction tx, JsonNode step, ArrayNode results) {
     String op = opOf(step);
     if (op.equals("query")) {
       try {
-        return tx.query(step.get("query").textValue(), params(step));
+        return tx.query(step.get("query").textValue(), params(step), ROWS);
       } catch (ApiException error) {
         if (!step.has("catch")) {
           throw error;
@@ -134,22 +137,21 @@ final class TransactionScript {
       return client.query(step.get("query").textValue());
     }
     String name = step.get("collection").textValue();
-    var handle =
-        step.has("model") ? tx.collection(step.get("model").asText(), name) : tx.collection(name);
+    var handle = tx.collection(name, JsonNode.class);
     if (DocumentOps.NAMES.contains(op)) {
       return new DocumentOps(op, new Arguments(op, step)).on(handle);
     }
     String key = step.path("uuid").textValue();
     switch (op) {
       case "put" -> handle.put(key, data(step, results), conditions(step));
-      case "patch" -> handle.patch(key, step.get("changes"), conditions(step));
+      case "patch" -> handle.patch(key, Arguments.members(step.get("changes")), conditions(step));
       case "delete" -> handle.delete(key, conditions(step));
       default -> {
         return switch (op) {
-          case "get" -> handle.get(key);
-          case "exists" -> handle.exists(key);
-          case "batch_get" -> handle.batchGet(keys(step));
-          case "insert" -> handle.insert(data(step, results));
+          case "get" -> stored(handle.get(key));
+          case "exists" -> handle.get(key).isPresent();
+          case "batch_get" -> stored(handle.getMany(keys(step)));
+          case "insert" -> handle.insert(data(step, results)).key();
           default -> throw new Unsupported("the step " + op);
         };
       }
@@ -158,32 +160,43 @@ final class TransactionScript {
   }
 
   private static CompletableFuture<?> step(
-      AsyncThemisClient client, AsyncTransaction tx, JsonNode step, ArrayNode results) {
+      AsyncThemisClient client, AsyncDatabaseTransaction tx, JsonNode step, ArrayNode results) {
     String op = opOf(step);
     if (op.equals("query")) {
-      var rows = tx.query(step.get("query").textValue(), params(step));
+      var rows = tx.query(step.get("query").textValue(), params(step), ROWS);
       return step.has("catch") ? rows.handle((all, error) -> all == null ? "caught" : all) : rows;
     }
     if (op.equals("query_outside")) {
       return client.query(step.get("query").textValue());
     }
     String name = step.get("collection").textValue();
-    var handle =
-        step.has("model") ? tx.collection(step.get("model").asText(), name) : tx.collection(name);
+    var handle = tx.collection(name, JsonNode.class);
     if (DocumentOps.NAMES.contains(op)) {
       return new DocumentOps(op, new Arguments(op, step)).on(handle);
     }
     String key = step.path("uuid").textValue();
     return switch (op) {
-      case "get" -> handle.get(key);
-      case "exists" -> handle.exists(key);
-      case "batch_get" -> handle.batchGet(keys(step));
-      case "insert" -> handle.insert(data(step, results));
-      case "put" -> handle.put(key, data(step, results), conditions(step));
-      case "patch" -> handle.patch(key, step.get("changes"), conditions(step));
-      case "delete" -> handle.delete(key, conditions(step));
+      case "get" -> handle.get(key).thenApply(TransactionScript::stored);
+      case "exists" -> handle.get(key).thenApply(Optional::isPresent);
+      case "batch_get" -> handle.getMany(keys(step)).thenApply(TransactionScript::stored);
+      case "insert" -> handle.insert(data(step, results)).thenApply(DocumentWrite::key);
+      case "put" -> handle.put(key, data(step, results), conditions(step)).thenRun(() -> {});
+      case "patch" ->
+          handle
+              .patch(key, Arguments.members(step.get("changes")), conditions(step))
+              .thenRun(() -> {});
+      case "delete" -> handle.delete(key, conditions(step)).thenRun(() -> {});
       default -> throw new Unsupported("the step " + op);
     };
+  }
+
+  /** Strips the attributes that a read adds. */
+  private static Optional<JsonNode> stored(Optional<JsonNode> found) {
+    return found.map(document -> ((ObjectNode) document).remove(List.of("_key", "_rev")));
+  }
+
+  private static List<Optional<JsonNode>> stored(List<Optional<JsonNode>> found) {
+    return found.stream().map(TransactionScript::stored).toList();
   }
 
   private boolean isSkipped(JsonNode step) {
@@ -218,9 +231,6 @@ final class TransactionScript {
     WriteOptions.Builder builder = WriteOptions.builder();
     if (step.has("if_match")) {
       Arguments.setIfMatch(builder, step.get("if_match"));
-    }
-    if (step.has("if_none_match")) {
-      builder.ifNoneMatch(Arguments.match(step.get("if_none_match")));
     }
     return builder.build();
   }

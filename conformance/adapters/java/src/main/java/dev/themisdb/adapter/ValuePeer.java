@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.Database;
-import dev.themisdb.client.DatetimeFormat;
 import dev.themisdb.client.Themis;
 import dev.themisdb.client.ThemisClient;
 import java.io.BufferedReader;
@@ -77,11 +76,7 @@ public final class ValuePeer {
   public static void main(String[] arguments) throws IOException {
     ObjectMapper json = new ObjectMapper();
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    try (ThemisClient db =
-            ThemisClient.builder()
-                .endpoints(arguments[0])
-                .datetimes(DatetimeFormat.MILLISECONDS)
-                .build();
+    try (ThemisClient db = new ThemisClient(arguments[0]);
         Database database = Themis.connect(arguments[0])) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         JsonNode request = json.readTree(line);
