@@ -114,7 +114,7 @@ def _parser() -> argparse.ArgumentParser:
         help="run only matching requests of `application` or tasks of `models`; results stay in .cache/bench",
     )
     build = parser.add_mutually_exclusive_group()
-    build.add_argument("--release", choices=previous.RELEASES, help="like --server, with an earlier release")
+    build.add_argument("--release", choices=[previous.PREVIOUS], help="like --server, with the previous release")
     build.add_argument(
         "--server",
         type=Path,

@@ -5443,7 +5443,7 @@ paths:
       summary: Finalize an upgrade.
       description: |
         Enables the features of the release that all nodes run. Afterwards no node can return to the previous release. It is
-        needed only if `cluster.auto_finalize` is off, and fails with `not_ready` while a node runs an older release.
+        needed unless `cluster.auto_finalize` is on, and fails with `not_ready` while a node runs an older release.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small

@@ -64,7 +64,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("only", metavar="REGEX", nargs="?", default="", help="count only the matching requests")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N costliest functions")
     parser.add_argument("--modules", type=int, default=0, metavar="N", help="list the N costliest modules")
-    parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
+    parser.add_argument("--release", choices=[previous.PREVIOUS], help="count the previous release")
     parser.add_argument("--orders", type=int, metavar="N", help="the application's size")
     parser.add_argument("--inputs", type=int, metavar="N", help="the inputs per request")
     parser.add_argument("--cluster", action="store_true", help="count the frames between three nodes")

@@ -88,7 +88,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--constraint", action="append", default=[], choices=CONSTRAINTS, help="add one; repeatable")
     parser.add_argument("--schedule", type=int, default=0, metavar="SECONDS", help="take backups at this interval")
     parser.add_argument("--functions", type=int, default=0, metavar="N", help="list the N most called functions")
-    parser.add_argument("--release", choices=previous.RELEASES, help="count an earlier release")
+    parser.add_argument("--release", choices=[previous.PREVIOUS], help="count the previous release")
     parser.add_argument("--cpu", type=int, default=0, metavar="ROUNDS", help="compare CPU time with that release")
     parser.add_argument("--overhead", action="store_true", help="compare with and without the constraints instead")
     parser.add_argument("--writes", action="store_true", help="measure write amplification instead of calls")

@@ -435,7 +435,10 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=_MIB,
             le=64 * _GIB,
-            description="Log retained per shard for a lagging replica; one that is further behind gets a snapshot.",
+            description=(
+                "Log retained per shard for a lagging replica; one that is further behind gets a snapshot. A node with "
+                "fewer than eight shards divides eight times this among them."
+            ),
         ),
     ] = 64 * _MIB
     log_retain_shards: Annotated[

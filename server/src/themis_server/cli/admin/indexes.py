@@ -70,8 +70,6 @@ def create_index(client: Client, options: argparse.Namespace) -> int:
     given = {
         name: getattr(options, name) for name in ("fields", "name", "scope", "unique", "sparse", "stored", "where")
     }
-    if any("(" in field or " " in field for field in options.fields):
-        given["expressions"] = True  # a server before release 0.5 would index an attribute of that name
     created = client.request(
         "POST", _path(options), {name: value for name, value in given.items() if value is not None}
     )
