@@ -112,7 +112,7 @@ class PreparedStatements:
         current = self._gateway.catalog_sync.catalog
         resolution = Resolution(run.store.namespace, ids, current.generation, reads.context.min_version)
         collections = [current.by_id[number] for number in ids.values()]
-        unsettled = [one for one in collections if one.schema is not None and is_unsettled(one.schema)]
+        unsettled = list(filter(is_unsettled, collections))
         if variants is not ONE_VARIANT:
             self._prepared[key] = variants
             key = key, variants.key(key, statement.params)

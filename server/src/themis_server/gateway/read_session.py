@@ -532,7 +532,8 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     routes = found.routes if finds_rows else ()
     fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)
     described = found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema
-    if schema is None or not (schema.primary_key or schema.sql_types):
+    scalars = schema.scalars if routes and schema is not None and schema.all_conform else ()
+    if schema is None or not (schema.primary_key or schema.sql_types or scalars):
         return _collection(*described, routes, fields)
     defaults, types = tuple(schema.key_defaults.items()), tuple(schema.sql_types.items())
-    return _collection(*described, routes, fields, schema.key_generators, defaults, types)
+    return _collection(*described, routes, fields, schema.key_generators, defaults, types, scalars)

@@ -78,7 +78,7 @@ class SchemaMonitor:
         """Find out whether every row satisfies the schema and its keys, unless that is known or was just checked."""
         if (schema := collection.schema) is None:
             return
-        if not _is_check_due(schema, now_s):
+        if not _is_check_due(collection, schema, now_s):
             if (first := self._first_checks.get(schema)) is not None:  # or a lookup by primary key would scan
                 await asyncio.wait([first], timeout=_KEY_CHECK_INTERVAL_S)
             return
@@ -95,7 +95,7 @@ class SchemaMonitor:
     def check_conformance_soon(self, collection: Collection) -> None:
         """Start `check_conformance` in the background, for a caller that cannot wait."""
         schema, now_s = collection.schema, asyncio.get_running_loop().time()
-        if schema is not None and _is_check_due(schema, now_s) and collection.id not in self._checks:
+        if schema is not None and _is_check_due(collection, schema, now_s) and collection.id not in self._checks:
             task = self._checks[collection.id] = asyncio.create_task(self.check_conformance(collection, now_s))
             task.add_done_callback(lambda _: self._checks.pop(collection.id))
 
@@ -105,12 +105,13 @@ class SchemaMonitor:
         return await poll(lambda: self.status(collection), _POLL_INTERVAL_S, stop, until=lambda one: one.is_active)
 
 
-def is_unsettled(schema: Schema) -> bool:
+def is_unsettled(collection: Collection) -> bool:
     """Whether a check of conformance may still change what queries assume of the rows."""
-    return schema.may_have_orphans or (
-        bool(schema.primary_key or schema.record.foreign_keys) and not schema.all_conform
-    )
+    if (schema := collection.schema) is None:
+        return False
+    has_assumptions = schema.primary_key or schema.record.foreign_keys or (collection.routes and schema.scalars)
+    return schema.may_have_orphans or (bool(has_assumptions) and not schema.all_conform)
 
 
-def _is_check_due(schema: Schema, now_s: float) -> bool:
-    return is_unsettled(schema) and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S
+def _is_check_due(collection: Collection, schema: Schema, now_s: float) -> bool:
+    return is_unsettled(collection) and now_s >= schema.conformance_checked_s + _KEY_CHECK_INTERVAL_S

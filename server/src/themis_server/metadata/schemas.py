@@ -136,6 +136,14 @@ def _is_integer(schema: Any, path: tuple[str, ...]) -> bool:
     return schema.get("type") in ("integer", ["integer"], ["integer", "null"], ["null", "integer"])
 
 
+def _scalars(schema: Any) -> tuple[str, ...]:
+    """Return the attributes whose `type` admits no array. Older drafts ignore the siblings of `$ref`."""
+    if not isinstance(schema, dict) or "$ref" in schema or not isinstance(members := schema.get("properties"), dict):
+        return ()
+    typed = {name: one for name, one in members.items() if isinstance(one, dict) and "$ref" not in one}
+    return tuple([name for name, one in typed.items() if "array" not in one.get("type", "array")])
+
+
 class Schema:
     """Validates documents and fills in defaults and generated values. The node does so through `schema_calls`."""
 
@@ -166,6 +174,8 @@ class Schema:
         """The generated attributes of the primary key, each with its generator."""
         self.sql_types = declared_types(record.schema)
         """By attribute."""
+        self.scalars = _scalars(record.schema)
+        """The attributes that are never arrays, if all documents conform."""
         self._key_fields = _key_fields(record)
         self._typed_key_fields = tuple(
             [one._replace(is_integer=_is_integer(record.schema, one.path)) for one in self._key_fields]

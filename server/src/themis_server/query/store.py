@@ -50,6 +50,8 @@ class Collection(msgspec.Struct, frozen=True):
     """Those with a constant default."""
     sql_types: tuple[tuple[str, str], ...] = ()
     """The attributes that have one (see `schema.sql_types`)."""
+    scalars: tuple[str, ...] = ()
+    """The attributes that are an array in no document. Set only with `routes`, which a test for arrays would defeat."""
 
 
 class Graph(msgspec.Struct, frozen=True):

@@ -6,18 +6,22 @@ from itertools import cycle, product
 
 import pytest
 
+from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.test_global_indexes import build, check, declare
 from server.tests.unit.gateway.test_unique import DELETE, PUT, batch, commit, write
 from server.tests.unit.inprocess import SHARDS, prefix, uuid
 from server.tests.unit.moving import moving
 from themis_server._generated.names import uuid_of_name
+from themis_server.coordinator.documents import statements
 from themis_server.gateway import session
 from themis_server.gateway.claim_reads import ClaimReader
 from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.resolve import QualifiedName
 from themis_server.gateway.routed_reads import RoutedReader
 from themis_server.indexes.secondary.routes import routing_key
 from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.schema_validation import SchemaScanner
 
 pytestmark = pytest.mark.medium
 
@@ -299,3 +303,32 @@ async def test_lookups_agree_with_a_model_under_concurrent_writers_and_moves(tmp
         writing = asyncio.gather(*map(writer, [1, 2, 3]), mover())
         await asyncio.gather(writing, reader(True), reader(False))
         assert await check(nodes[0].node) == 30
+
+
+@pytest.mark.parametrize("index", [{"unique": True, "is_global": False}, {}], ids=["unique", "global"])
+@pytest.mark.parametrize(
+    ("declared", "stored", "is_routed"),
+    [
+        (["string", "null"], "c", True),
+        (["string", "array"], ["c", "a"], False),
+        ("string", ["c", "a"], False),  # it was stored before the schema
+    ],
+)
+async def test_a_filter_is_routed_if_its_attribute_cannot_be_an_array(tmp_path, index, declared, stored, is_routed):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        db, client = Database(nodes[0].node, *cluster.nodes.values()), Client(nodes)
+        await batch(db.node, [(n, {"n": n, "email": one}) for n, one in enumerate(["a", "b", stored], 1)])
+        await db.define("users", schema={"properties": {"email": {"type": declared}}})
+        await declare(db.node, "email", **index)
+        await build(*cluster.nodes.values())
+        while not (await db.node.gateway.schemas.status(await db.collection("users"))).is_checked:
+            for one in cluster.nodes.values():
+                await SchemaScanner(one.replicas, one.catalog).run_once(0)
+        for node in nodes:  # a worker waits until its node has learned of the validation
+            await node.run("RETURN LENGTH(users)")
+        find = statements.find(statements.Selection(QualifiedName("default", "users"), {"email": "a"}))
+
+        for is_inline in (True, False):
+            found, shards = await client.run(find.text, find.params, is_inline=is_inline)
+            assert sorted(one["n"] for one in found) == ([1] if is_routed else [1, 3])
+            assert shards <= 2 if is_routed else shards == SHARDS

@@ -138,6 +138,8 @@ class Simplifier:
         match node.name, node.arguments:
             case "IS_NULL", (value,):
                 return binary(value, "==", NULL)
+            case "IS_ARRAY", (Attribute(Variable(number), name),) if number in self._documents:
+                return Literal(False, at=node.at) if name in self._documents[number].scalars else node
             case "LIKE" | "REGEX_TEST", (text, pattern, *flag) if not flag or self._truth(flag[0]) is False:
                 return binary(text, "LIKE" if node.name == "LIKE" else "=~", pattern)
             case "POSITION", (array, value) if _is_array(array):
