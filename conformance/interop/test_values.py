@@ -1,7 +1,6 @@
 """Each SDK writes its native values, and all three read them back, also after a query has copied them.
 
-These tests use `ThemisClient`. A sample travels as a `Description`, whose strings do not depend on the
-encodings under test.
+A sample travels as a `Description`, whose strings do not depend on the encoding under test.
 """
 
 from __future__ import annotations
@@ -91,7 +90,7 @@ def _remote(process: Callable[..., Any], op: str, key: str, described: Descripti
 
 @pytest.fixture(scope="module")
 def db(url: str) -> Iterator[ThemisClient]:
-    with ThemisClient(url, datetimes="milliseconds", decimals="exact", timeout=60) as client:
+    with ThemisClient(url, timeout=60) as client:
         client.create_collection("samples", "document")
         yield client
 

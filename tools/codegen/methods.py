@@ -48,17 +48,6 @@ _WRAPPERS: Final = {
         False,
     ),
 }
-# Members whose default the SDK derives: the function, beside the wrappers, and the argument that it also takes.
-_DERIVED: Final = {("createIndex", "expressions"): ("has_expressions", "fields")}
-# What a handle calls the operations on its collection itself.
-_OF_HANDLE: Final = {
-    "createCollection": "create",
-    "getCollection": "describe",
-    "alterCollection": "alter",
-    "truncateCollection": "truncate",
-    "renameCollection": "rename",
-    "dropCollection": "drop",
-}
 RETURNED_FORMS: Final[dict[tuple[str, str], Type]] = {
     ("setSchema", "foreign_keys"): Named("ForeignKey"),
     ("createGraph", "edge_definitions"): Named("GraphEdges"),
@@ -79,8 +68,6 @@ class Argument:
     place: Place
     description: str
     default: str | int | bool | None = None
-    derived: tuple[str, str] | None = None
-    """The function of the SDK that gives what is sent, from this argument and the one that is named."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,11 +104,6 @@ class Method:
             return None
         name = _COLLECTION_ARGUMENT.get(operation_id, "collection")
         return next((argument for argument in self.arguments if argument.name == name), None)
-
-    @property
-    def handle_name(self) -> str:
-        """What a handle calls it."""
-        return _OF_HANDLE.get(self.operation.operation_id, self.name)
 
     @property
     def result_type(self) -> Type:
@@ -217,5 +199,4 @@ def _from_body(operation: Operation, structs: dict[str, Struct]) -> Iterator[Arg
 def _member(operation: Operation, field: Field, place: Place) -> Argument:
     if field.nullable:
         raise SpecError(f"{operation.operation_id}: null and absent would be one for a caller who gives {field.name}")
-    derived = _DERIVED.get((operation.operation_id, field.name))
-    return Argument(field.name, field.type, field.required, place, field.description, derived=derived)
+    return Argument(field.name, field.type, field.required, place, field.description)

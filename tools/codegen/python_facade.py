@@ -1,34 +1,31 @@
-"""Emits the derived parts of Python's `connect` facade: `Admin`, and the async twins of its hand-written classes."""
+"""Emits the async twins of `Database`, its `Admin`, its collection and its transaction."""
 
 from __future__ import annotations
 
 import re
 from typing import Final
 
-from tools.codegen.ir import Api
-from tools.codegen.methods import read_methods
-from tools.codegen.python_text import docstring, format_python
+from tools.codegen.python_text import format_python
 
-__all__ = ["FACADE", "emit_admin", "emit_facade_twin"]
+__all__ = ["FACADE", "emit_facade_twin"]
 
-FACADE: Final = ("database", "database_transaction", "document_collection")
+FACADE: Final = ("admin", "database", "database_transaction", "document_collection")
 
-_NOT_ADMINISTRATIVE: Final = re.compile(
-    r"next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)|log_(in|out)\w*"
-)
 _TWINS: Final = re.compile(
-    r"\b(Admin|ChangeFeed|Database|DatabaseTransaction|DocumentCollection|RowStream|ThemisClient|Transaction"
-    r"|TransactionCollection|TransactionDocumentCollection)\b"
+    r"\b(Admin|AdminMethods|CallScheduler|ChangeFeed|Database|DatabaseTransaction|DocumentCollection|OperationMethods"
+    r"|RowStream|Runner|ThemisClient|TransactionDocumentCollection)\b"
 )
 _IO_CALL: Final = re.compile(
-    r"self\.(?:_run\w*|close|_handle\.[a-z]\w*|_client\.(?:close|next_value|run_transaction))\("
+    r"\bput_all\(|self\.(?:_run\w*|_end|close|_scheduler\.(?:run|check_all_awaited)"
+    r"|_client\.(?!with_options|merge_session)\w+)\("
 )
 _METHOD: Final = re.compile(r"^    def (\w+)\(.*?(?=^    def |^class |\Z)", re.MULTILINE | re.DOTALL)
 _REWRITES: Final = (
     (rf"from themis\.({'|'.join(FACADE)}) ", r"from themis._generated.async_\1 "),
     (r"from themis\.client ", "from themis.async_client "),
+    (r"from themis\._generated\.methods ", "from themis._generated.async_methods "),
     (r"`connect`", "`connect_async`"),
-    (r"\bitems_of\b", "async_items_of"),
+    (r"\b(items_of|put_all)\b", r"async_\1"),
     (r"for item in async_", "async for item in async_"),
     (r"documents: Documents\b", "documents: Documents | AsyncIterable[Any]"),
     (r"Transaction\], _T\]", "Transaction], Awaitable[_T]]"),
@@ -41,29 +38,6 @@ _IMPORTS: Final = {
     "AsyncIterable[": "from collections.abc import AsyncIterable",
     "Awaitable[": "from collections.abc import Awaitable",
 }
-
-
-def emit_admin(api: Api) -> str:
-    """Return the text of `admin.py`. It binds the client's methods, which keep their signatures and docstrings."""
-    summaries = {method.name: method.operation.summary for method in read_methods(api)}
-    summaries["health"] = "Check whether a node accepts requests."
-    members = "\n".join(
-        f'        self.{name.removeprefix("admin_")} = client.{name}\n        """{summary}"""'
-        for name, summary in summaries.items()
-        if not _NOT_ADMINISTRATIVE.fullmatch(name)
-    )
-    classes = [
-        f'class {prefix}Admin:\n    """The administrative methods of `{prefix}ThemisClient`, without `admin_`."""\n\n'
-        f"    def __init__(self, client: {prefix}ThemisClient) -> None:\n{members}"
-        for prefix in ("", "Async")
-    ]
-    parts = [
-        docstring("What `db.admin` is.", "Generated from spec/ by `python -m tools.codegen`: do not edit."),
-        "from themis.async_client import AsyncThemisClient\nfrom themis.client import ThemisClient",
-        '__all__ = ["Admin", "AsyncAdmin"]',
-        *classes,
-    ]
-    return format_python("\n\n".join(parts), "admin.py")
 
 
 def emit_facade_twin(text: str, name: str) -> str:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterator
+from dataclasses import dataclass
 from typing import Final
 
 from themis.errors import api_error
@@ -17,7 +17,7 @@ from tools.codegen.methods import RETURNED_FORMS, Argument, Method, read_methods
 from tools.codegen.python_models import attribute_name, type_text
 from tools.codegen.python_text import LINE_LENGTH, docstring, format_python, literal, python_pattern
 
-__all__ = ["emit_handle_methods", "emit_methods"]
+__all__ = ["emit_methods"]
 
 # By position though they may be left out: programs rely on it, or they are what nearly every call says.
 _POSITIONAL: Final = frozenset(
@@ -54,6 +54,14 @@ _CALLED: Final = {
 # Required arguments that a release took under another keyword.
 _ALIASES: Final = {("removeUser", "user"): "name"}
 
+_NOT_ADMINISTRATIVE: Final = re.compile(
+    r"admin_\w+|next_value|count_collection|graph_(traverse|paths)|(vector_)?search|query_(points|language)"
+    r"|log_(in|out)\w*"
+)
+"""What `db.admin` does not inherit. It binds the methods with the prefix under shorter names."""
+# The API also has a value that only deployed SDKs send.
+_ARRAY_MATCHINGS: Final = ("elements", "whole")
+
 # What a caller can do something about: it is not there, it is there already, somebody else was faster.
 _TOLD_STATUSES: Final = frozenset({404, 409, 410, 412})
 _UNTOLD_CODES: Final = frozenset({"route_not_found", "metadata_conflict", "topology_conflict"})
@@ -64,52 +72,41 @@ _INDENT: Final = 8
 
 def emit_methods(api: Api) -> str:
     """Return the text of `methods.py`."""
-    emitter = _Emitter(api)
-    about = "What `ThemisClient` does that is one operation each."
-    return emitter.module(about, "OperationMethods", "Methods", map(emitter.method, read_methods(api)))
-
-
-def emit_handle_methods(api: Api) -> str:
-    """Return the text of `handle_operations.py`: the methods that are about one collection, for its handle."""
-    emitter = _Emitter(api)
-    methods = [emitter.handle_method(method) for method in read_methods(api) if method.collection is not None]
-    about = "What a handle of `ThemisClient` does that is one operation each."
-    return emitter.module(about, "HandleOperations", "HandleMethods", methods)
+    return _Emitter(api).module()
 
 
 @dataclass(frozen=True, slots=True)
 class _Emitter:
     api: Api
 
-    def module(self, about: str, group: str, base: str, texts: Iterable[str]) -> str:
-        methods = "\n\n".join(textwrap.indent(text, "    ") for text in texts)
-        body = f'class {group}({base}):\n    """What takes one operation."""\n\n{methods}'
+    def module(self) -> str:
+        administrative: list[str] = []
+        others: list[str] = []
+        for method in read_methods(self.api):
+            group = others if _NOT_ADMINISTRATIVE.fullmatch(method.name) else administrative
+            group.append(textwrap.indent(self.method(method), "    "))
+        body = "\n\n".join(
+            [
+                'class AdminMethods(Methods):\n    """The operations that `db.admin` has under the same names."""',
+                *administrative,
+                'class OperationMethods(AdminMethods):\n    """All operations."""',
+                *others,
+            ]
+        )
         code = re.sub(r'""".*?"""', "", body, flags=re.DOTALL)
         names = [*(alias.name for alias in self.api.aliases), *(struct.name for struct in self.api.structs)]
         models = sorted(name for name in names if re.search(rf"\b{name}\b", code))
         parts = [
             docstring(
-                about,
+                "What `ThemisClient` does that is one operation each.",
                 "Generated from spec/ by `python -m tools.codegen`: do not edit.",
             ),
             "from __future__ import annotations",
             f"from themis._generated.models import {', '.join(models)}\n{_imports(code)}",
-            f"__all__ = [{group!r}]",
+            '__all__ = ["AdminMethods", "OperationMethods"]',
             body,
         ]
         return format_python("\n\n".join(parts), "methods.py")
-
-    def handle_method(self, method: Method) -> str:
-        own = replace(method, arguments=tuple(each for each in method.arguments if each is not method.collection))
-        passed = {_name(method, each): _name(method, each) for each in own.arguments}
-        passed |= {_name(method, each): "self.name" for each in method.arguments if each is method.collection}
-        common = [parameter.partition(":")[0] for parameter in _common(method)]
-        passed |= {"namespace": "self.namespace"} | {name: name for name in common}
-        returned = type_text(self.api, method.result_type, is_request=False)
-        about = textwrap.indent(self._about(own, of_handle=True), "    ")
-        call = f"self._client.{method.name}({', '.join(f'{name}={value}' for name, value in passed.items())})"
-        signature = self._signature(own, of_handle=True)
-        return f"def {method.handle_name}({signature}) -> {returned}:\n{about}\n    return {call}"
 
     def method(self, method: Method) -> str:
         returned = type_text(self.api, method.result_type, is_request=False)
@@ -123,13 +120,15 @@ class _Emitter:
 
     # The signature
 
-    def _signature(self, method: Method, *, of_handle: bool = False) -> str:
+    def _signature(self, method: Method) -> str:
         operation_id = method.operation.operation_id
         by_position, by_name = [], []
         for argument in method.arguments:
             kind = "Urn | str" if _is_urn(argument) else type_text(self.api, argument.type, is_request=True)
             if (operation_id, argument.name) in _SHAPES:
                 kind = "Shape"
+            elif argument.name == "array_matching":
+                kind = f"Literal{list(_ARRAY_MATCHINGS)!r}"
             elif returned := RETURNED_FORMS.get((operation_id, argument.name)):
                 other = type_text(self.api, returned, is_request=False)
                 is_list = isinstance(argument.type, Array)
@@ -148,10 +147,10 @@ class _Emitter:
                 by_name.append(f"{text} = {literal(False if argument.default is None else argument.default)}")
             else:
                 by_name.append(f"{text} | None = None")
-        if method.in_namespace and not of_handle:
+        if method.in_namespace:
             by_name.append("namespace: str | None = None")
         first = [*by_position, "*"]
-        if operation_id in _NAMESPACE_FIRST and not of_handle:
+        if operation_id in _NAMESPACE_FIRST:
             first = ["*names: str", "collection: str | None = None", *by_position[1:]]
         return ", ".join(["self", *first, *by_name, *_common(method)])
 
@@ -213,12 +212,10 @@ class _Emitter:
     def _value(self, method: Method, argument: Argument) -> str:
         """An argument on its way: checked, where a wrong one would lead elsewhere or nowhere."""
         name = _name(method, argument)
-        if argument.derived:
-            return f"{argument.derived[0]}({name}, {argument.derived[1]})"
         if argument.default is False or (method.operation.operation_id, argument.name) in _FALSE:
             return f"{name} or None"
         if (method.operation.operation_id, argument.name) in _SHAPES:
-            return f"to_json_schema({name}, self._core.options.formats)"
+            return f"to_json_schema({name})"
         if (method.operation.operation_id, argument.name) in RETURNED_FORMS:
             return f'cast("Any", {self._check(name, argument)})'  # the server accepts both forms
         check = self._check(name, argument)
@@ -227,8 +224,10 @@ class _Emitter:
     def _check(self, name: str, argument: Argument) -> str:
         if _is_urn(argument):
             return f"as_urn({name})"
+        if argument.name == "array_matching":
+            return f"check_choice({name}, {name!r}, {_ARRAY_MATCHINGS!r})"
         if argument.name in _LIKE_DOCUMENTS:
-            return f"encode_{'filter' if argument.name == 'filter' else 'values'}(self._core, {name}, {name!r})"
+            return f"encode_{'filter' if argument.name == 'filter' else 'values'}({name}, {name!r})"
         if isinstance(argument.type, Array) and isinstance(argument.type.item, Scalar):
             return f"as_builtin({name})"
         kind = argument.type
@@ -248,14 +247,14 @@ class _Emitter:
 
     # What it says
 
-    def _about(self, method: Method, *, of_handle: bool = False) -> str:
+    def _about(self, method: Method) -> str:
         operation = method.operation
         parts = _filled(operation.summary)
         for paragraph in self._in_python(operation.description).split("\n\n"):
             parts += ["", *_filled(paragraph)]
         arguments = [(_name(method, each), each.description) for each in method.arguments]
         arguments += [(alias, f"An alias of `{name}`.") for name, alias in _aliases(method).items()]
-        if operation.operation_id in _NAMESPACE_FIRST and not of_handle:
+        if operation.operation_id in _NAMESPACE_FIRST:
             arguments.insert(0, ("*names", "The collection, or its namespace and the collection."))
         if arguments:
             parts += ["", "Args:", *_listed(arguments)]
@@ -287,14 +286,14 @@ class _Emitter:
 
 _IMPORTS: Final = {
     "collections.abc": ("Sequence",),
-    "typing": ("Any", "cast"),
+    "typing": ("Any", "Literal", "cast"),
     "themis.arrays": ("Array", "as_builtin"),
     "themis.calls": ("call_operation", "fetch_all_pages"),
     "themis.keys": ("as_urn",),
-    "themis.methods": ("Methods", "HandleMethods"),
+    "themis.methods": ("Methods",),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("resolve_collection_arguments", "decode_series"),
-    "themis.provisioning": ("has_expressions", "or_existing", "until_converted", "until_ready"),
+    "themis.provisioning": ("or_existing", "until_converted", "until_ready"),
     "themis.schemas": ("Shape", "to_json_schema"),
     "themis.arguments": ("encode_filter", "encode_values", "namespace_of", "read_options", "resolve_alias"),
     "themis.urn": ("Urn",),

@@ -1,11 +1,11 @@
-"""Emits the operation tables: full ones for the server and SDK, a reduced one for the conformance suite."""
+"""Emits the operation tables: a full one for the server, and reduced ones for the SDK and the conformance suite."""
 
 from __future__ import annotations
 
 from tools.codegen.ir import Api, Operation, Parameter
 from tools.codegen.python_text import docstring, format_python, literal, python_pattern
 
-__all__ = ["emit_operations", "emit_requests"]
+__all__ = ["emit_client_operations", "emit_operations", "emit_requests"]
 
 _TYPES = '''
 @dataclass(frozen=True, slots=True)
@@ -26,7 +26,7 @@ class Param:
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One operation: what server and SDK have to know about it, besides the models.
+    """One operation: what the server has to know about it, besides the models.
 
     `routing`: `urn` goes to the leader of the shard of the URN (of each item's URN in a batch), `any` to any node,
     `all` is gathered from all shards by whichever node is asked, `leader` changes metadata and is forwarded by
@@ -55,9 +55,38 @@ class Operation:
     item_codes: tuple[str, ...]
 '''
 
+_CLIENT_TYPES = '''
+@dataclass(frozen=True, slots=True)
+class Operation:
+    """What the SDK needs to send an operation. `idempotent`: it may be repeated without an Idempotency-Key."""
+
+    operation_id: str
+    method: str
+    path: str
+    routing: Literal["urn", "any", "all", "leader"]
+    idempotent: bool
+'''
+
+
+def emit_client_operations(api: Api) -> str:
+    """Return the text of the SDK's `operations.py`."""
+    entries = "".join(
+        f"Operation{(each.operation_id, each.method, each.path, each.routing, each.idempotent)!r},\n"
+        for each in api.operations
+    )
+    parts = [
+        docstring("The operations, as spec/openapi.yaml declares them. Generated: do not edit."),
+        "from __future__ import annotations",
+        "from dataclasses import dataclass\nfrom typing import Final, Literal",
+        "__all__ = ['OPERATIONS', 'Operation']",
+        _CLIENT_TYPES,
+        f"OPERATIONS: Final[tuple[Operation, ...]] = (\n{entries})",
+    ]
+    return format_python("\n\n".join(parts), "operations.py")
+
 
 def emit_operations(api: Api) -> str:
-    """Return the text of `operations.py`."""
+    """Return the text of the server's `operations.py`."""
     entries = "\n".join(_operation(operation) for operation in api.operations)
     parts = [
         docstring("The operations, as spec/openapi.yaml declares them. Generated: do not edit."),

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from tools.codegen.additions import emit_python_additions, find_additions
 from tools.codegen.bundle import bundle
 from tools.codegen.docs_errors import emit_errors_page
 from tools.codegen.docs_http import emit_http_page
@@ -19,14 +18,13 @@ from tools.codegen.java_models import emit_java_models
 from tools.codegen.java_operations import emit_java_operations
 from tools.codegen.operations import read_api
 from tools.codegen.python_errors import emit_errors
-from tools.codegen.python_facade import FACADE, emit_admin, emit_facade_twin
-from tools.codegen.python_methods import emit_handle_methods, emit_methods
+from tools.codegen.python_facade import FACADE, emit_facade_twin
+from tools.codegen.python_methods import emit_methods
 from tools.codegen.python_models import Side, emit_models
-from tools.codegen.python_operations import emit_operations, emit_requests
+from tools.codegen.python_operations import emit_client_operations, emit_operations, emit_requests
 from tools.codegen.python_shared import SHARED, copy_for_server
 from tools.codegen.python_text import docstring, format_python
 from tools.codegen.python_twins import emit_twin
-from tools.codegen.released import released_documents
 from tools.codegen.source import load_yaml
 from tools.codegen.spec_rules import check_spec_rules
 from tools.codegen.typescript_errors import emit_typescript_errors
@@ -53,10 +51,6 @@ _PYTHON_GROUPS: Final = (
     "frame_methods",
     "points_methods",
     "cluster_methods",
-    "collection_methods",
-    "filter_methods",
-    "transaction_methods",
-    "transaction_collection_methods",
 )
 _CONFORMANCE: Final = "conformance/src/themis_conformance/_generated"
 _TYPESCRIPT: Final = "clients/javascript/src/_generated"
@@ -92,7 +86,7 @@ def generate(spec: Spec) -> dict[str, str]:
     for side, folder in _PYTHON:
         files[f"{folder}/__init__.py"] = format_python(_DOOR, "__init__.py")
         files[f"{folder}/models.py"] = emit_models(api, side)
-        files[f"{folder}/operations.py"] = emit_operations(api)
+        files[f"{folder}/operations.py"] = emit_operations(api) if side == "server" else emit_client_operations(api)
         files[f"{folder}/errors.py"] = emit_errors(api, side)
     files |= _python_methods(api)
     for name in SHARED:
@@ -113,8 +107,6 @@ def generate(spec: Spec) -> dict[str, str]:
     files[f"{_JAVA}/Operation.java"] = emit_java_operations(api)
     files[f"{_JAVA}/ErrorCode.java"] = emit_java_errors(api)
     files |= emit_java_client(api, ROOT)
-    additions = find_additions(released_documents(SPEC / "released"), spec.document)
-    files[f"{_PYTHON_SDK}/_generated/additions.py"] = emit_python_additions(additions)
     files["docs/reference/errors.md"] = emit_errors_page(api)
     files["docs/reference/http-api.md"] = emit_http_page(api)
     return files
@@ -124,9 +116,6 @@ def _python_methods(api: Api) -> dict[str, str]:
     folder = f"{_PYTHON_SDK}/_generated"
     methods = emit_methods(api)
     files = {f"{folder}/methods.py": methods, f"{folder}/async_methods.py": emit_twin(methods, "async_methods.py")}
-    handles = files[f"{folder}/handle_operations.py"] = emit_handle_methods(api)
-    files[f"{folder}/async_handle_operations.py"] = emit_twin(handles, "async_handle_operations.py")
-    files[f"{folder}/admin.py"] = emit_admin(api)
     for name in FACADE:
         text = (ROOT / _PYTHON_SDK / f"{name}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{name}.py"] = emit_facade_twin(text, f"async_{name}.py")

@@ -19,6 +19,11 @@ from tools.cluster.process import running_node
 Connect = Callable[..., Any]
 
 
+def bare(document: Any) -> Any:
+    """Return what a handle has read as it is stored: without `_key` and `_rev`."""
+    return document and {name: value for name, value in document.items() if name not in ("_key", "_rev")}
+
+
 class Blocking:
     """An AsyncThemisClient on an event loop of its own, with the methods of a ThemisClient."""
 
@@ -71,14 +76,14 @@ class Blocking:
 
 
 class BlockingCollection:
-    """An AsyncCollectionHandle with the methods of a CollectionHandle."""
+    """An AsyncDocumentCollection with the methods of a DocumentCollection."""
 
     def __init__(self, client: Blocking, inner: Any) -> None:
         self._client = client
         self.inner = inner
 
-    def __iter__(self) -> Iterator[Any]:
-        return self._client.each(aiter(self.inner))
+    def iterate(self, *args: Any, **options: Any) -> Iterator[Any]:
+        return self._client.each(self.inner.iterate(*args, **options))
 
     def __getattr__(self, name: str) -> Any:
         return self._client.blocking(getattr(self.inner, name))

@@ -56,10 +56,12 @@ def test_only_reads_are_grouped_by_leader_and_returned_in_input_order(
 def test_unordered_writes_are_grouped_by_leader_unless_they_may_be_repeated(
     cluster: ScriptedServer, connect: Connect
 ) -> None:
-    users = connect(cluster.urls).collection("users")
-    assert users.batch_put({uuid: {} for uuid in new_uuids(60)}, ordered=False, idempotency_key="mine")
+    client = connect(cluster.urls)
+    assert client.batch_put(
+        "document", "users", {uuid: {} for uuid in new_uuids(60)}, ordered=False, idempotency_key="mine"
+    )
     assert len(cluster.entity_requests()) == 1
-    assert users.put_many({"n": n} for n in range(1200)).written == 1200
+    assert client.collection("users").put_many({"n": n} for n in range(1200)) == 1200
     assert sorted(seen.node for seen in cluster.entity_requests()[2:]) == [0, 1, 2]
 
 

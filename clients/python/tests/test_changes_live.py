@@ -32,7 +32,7 @@ def test_a_feed_begins_at_the_start_now_or_at_a_position(connect: Connect, endpo
     assert {first.key: first.document, second.key: second.document} == {"alice": {"age": 30}, "bob": {"age": 17}}
     assert list(client.changes("users", since=first.position, follow=False)) == [second]
     live = client.changes("users")
-    written = db.collection("users").put("carol", {"age": 5})
+    written = db.put("document", "users", "carol", {"age": 5})
     change = next(live)
     assert (change.type, change.key, change.version, change.urn) == ("put", "carol", written.version, written.urn)
 

@@ -11,9 +11,10 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID, uuid4
 
+import msgspec
 import pytest
 
-from clients.python.tests.conftest import Connect
+from clients.python.tests.conftest import Connect, bare
 from clients.python.tests.scripted_server import Fault, ScriptedServer, item_error
 from themis import (
     AsyncThemisClient,
@@ -41,55 +42,55 @@ def stored(server: ScriptedServer) -> list[dict[str, Any]]:
 def test_a_handle_does_what_the_client_does_with_a_collection(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls)
     users = client.collection("users")
-    assert (users.count(), list(users), users.get("alice")) == (0, [], None)
-    assert users.put("alice", {"name": "Alice"}).urn == client.get_entity("document", "users", "alice").urn
-    assert users.get("alice") == client.get("document", "users", "alice") == {"name": "Alice"}
-    key = users.insert({"name": "Bob"})
+    assert (users.count(), users.get("alice")) == (0, None)
+    assert users.put("alice", {"name": "Alice"}).rev == str(client.get_entity("document", "users", "alice").version)
+    assert bare(users.get("alice")) == client.get("document", "users", "alice") == {"name": "Alice"}
+    key = users.insert({"name": "Bob"}).key
     assert UUID(key).version == 4
-    users.patch("alice", {"name": "Alicia"})
+    revision = users.patch("alice", {"name": "Alicia"}).rev
     assert users.count() == 2
-    assert sorted(users, key=lambda user: str(user["name"])) == [
-        {"_key": "alice", "name": "Alicia"},
-        {"_key": key, "name": "Bob"},
-    ]
-    assert users.delete("alice").version
-    assert users.delete("alice") is None
+    assert users.get_many(["alice", "cem"]) == [{"_key": "alice", "_rev": revision, "name": "Alicia"}, None]
+    assert (users.delete("alice"), users.delete("alice")) == (True, False)
 
 
 def test_a_handle_has_its_own_model_and_namespace(server: ScriptedServer, connect: Connect) -> None:
     client = connect(server.urls, namespace="shop")
-    assert client.collection("rows", model="relational").put("1", {}).urn.prefix == ("relational", "shop", "rows")
-    assert client.collection("rows", namespace="old").put("1", {}).urn.prefix == ("document", "old", "rows")
+    client.collection("rows", model="relational").put("1", {"_from": "a/1", "_to": "a/2"})
+    client.collection("rows", namespace="old").put("1", {})
+    assert [Urn.parse(each).prefix for each in server.store] == [
+        ("relational", "shop", "rows"),
+        ("document", "old", "rows"),
+    ]
     with pytest.raises(InvalidUrn):
         client.collection("no collection")
 
 
 def test_what_was_read_can_be_written_again(server: ScriptedServer, connect: Connect) -> None:
-    users = connect(server.urls).collection("users")
+    client = connect(server.urls)
+    users = client.collection("users")
     users.put("alice", {"age": 30})
-    for user in list(users):
-        users.put(user["_key"], {**user, "_id": "users/alice", "_rev": "17", "age": 31})
-        users.patch(uuid_of_name("alice"), {**user, "age": 32})
+    user = users.get("alice")
+    users.put(user["_key"], {**user, "_id": "users/alice", "age": 31})
+    client.put("document", "users", "alice", user)
+    users.patch(uuid_of_name("alice"), {**user, "age": 32})
     assert stored(server) == [{"age": 32}]
     with pytest.raises(ConfigurationError, match="own key is alice, but it is written as bob"):
-        users.put("bob", {"_key": "alice"})
+        client.put("document", "users", "bob", msgspec.Raw(b'{"_key":"alice"}'))
 
 
 def test_insert_takes_the_key_that_a_document_has(server: ScriptedServer, connect: Connect) -> None:
     users = connect(server.urls).collection("users")
-    assert users.insert({"_key": "alice", "age": 30}) == "alice"
+    assert users.insert({"_key": "alice", "age": 30}).key == "alice"
     with pytest.raises(PreconditionFailed):
         users.insert({"_id": "users/alice", "age": 31})
-    assert users.get("alice") == {"age": 30}
+    assert bare(users.get("alice")) == {"age": 30}
 
 
 @pytest.mark.medium
 def test_put_many_writes_what_any_iterable_gives(server: ScriptedServer, connect: Connect) -> None:
     users = connect(server.urls).collection("users")
-    done = users.put_many({"_id": f"user-{n}", "n": n} for n in range(2500))
-    assert (done.written, done.keys) == (2500, [f"user-{n}" for n in range(2500)])
-    assert repr(done) == "<PutManyResult: 2,500 written>"
-    assert users.get("user-7") == {"n": 7}
+    assert users.put_many({"_id": f"user-{n}", "n": n} for n in range(2500)) == 2500
+    assert bare(users.get("user-7")) == {"n": 7}
     assert sorted(document["n"] for document in stored(server)) == list(range(2500))
     assert len([seen for seen in server.entity_requests() if seen.target == "/batch/put"]) == 3
 
@@ -102,13 +103,14 @@ def test_put_many_takes_keys_from_where_they_are(server: ScriptedServer, connect
         _key: str
         age: int
 
-    assert users.put_many({"a": {"n": 1}, "b": {"n": 2}}).keys == ["a", "b"]
-    assert users.put_many([("users/c", {"n": 3}), (uuid, {"n": 4})]).keys == ["c", str(uuid)]
-    own = users.put_many([{"_key": uuid, "_id": "old/x", "_rev": "1"}, {"_id": "users/d"}, User("e", 5), {"n": 6}])
-    assert own.keys[:3] == [str(uuid), "d", "e"]
-    assert UUID(own.keys[3]).version == 4
-    assert users.get("e") == {"age": 5}
-    assert users.put_many([]).written == 0
+    users.put_many({"a": {"n": 1}, "b": {"n": 2}})
+    users.put_many([("users/c", {"n": 3}), (uuid, {"n": 4})])
+    assert [user["n"] for user in users.get_many(["a", "b", "c", uuid])] == [1, 2, 3, 4]
+    users.put_many([{"_key": uuid, "_id": "old/x", "_rev": "1"}, {"_id": "users/d"}, User("e", 5), {"n": 6}])
+    assert list(map(bare, users.get_many([uuid, "d"]))) == [{}, {}]
+    assert [UUID(each[-36:]).version for each, (_, document) in server.store.items() if document == {"n": 6}] == [4]
+    assert bare(users.get("e")) == {"age": 5}
+    assert users.put_many([]) == 0
 
 
 @pytest.mark.medium
@@ -136,8 +138,6 @@ def test_put_many_raises_what_was_not_written_once_all_has_ended(server: Scripte
         ({"_key": 17}, "_key must be a string or a UUID, not 17"),
         ({"_key": "a/b"}, "has a slash"),
         ((None, {}), "a key must be a string, an integer, a UUID or a URN, not NoneType"),
-        (("a", {}, 0), "a (key, document) tuple"),
-        ("text", "must be a JSON object, not a str"),
         ({"_key": "a", "_id": "users/b"}, "own key is b, but it is written as a"),
     ],
 )
@@ -148,6 +148,13 @@ def test_what_cannot_be_meant_is_named(server: ScriptedServer, connect: Connect,
     assert stored(server) == [{"n": 1}]
 
 
+@pytest.mark.parametrize(("item", "why"), [(("a", {}, 0), r"a \(key, document\) tuple"), ("text", "not a str")])
+def test_what_is_no_document_ends_put_many(server: ScriptedServer, connect: Connect, item: Any, why: str) -> None:
+    with pytest.raises((ConfigurationError, EncodingError), match=why):
+        connect(server.urls).collection("users").put_many([item, {"n": 1}])
+    assert stored(server) == []
+
+
 def test_an_endless_source_is_left_after_many_failures(server: ScriptedServer, connect: Connect) -> None:
     taken = 0
 
@@ -155,12 +162,12 @@ def test_an_endless_source_is_left_after_many_failures(server: ScriptedServer, c
         nonlocal taken
         while True:
             taken += 1
-            yield {"_key": "a/b"} if taken % 100 == 0 else {"n": taken}
+            yield {"_key": "a/b"} if taken % 2 == 0 else {"n": taken}
 
     with pytest.raises(PutManyError) as caught:
-        connect(server.urls).collection("users").put_many(endless(), max_failures=20)
-    assert (caught.value.failed, caught.value.asked, taken) == (21, 2100, 2100)
-    assert caught.value.written.written == len(server.store) == 2079
+        connect(server.urls).collection("users").put_many(endless())
+    assert (caught.value.failed, caught.value.asked, taken) == (1001, 2002, 2002)
+    assert caught.value.written.written == len(server.store) == 1001
 
 
 def test_put_many_gives_up_when_no_node_responds(server: ScriptedServer, connect: Connect) -> None:
@@ -190,8 +197,8 @@ def test_of_two_with_one_name_the_later_one_stays(server: ScriptedServer, connec
     server.faults = [Fault("delay", path="/batch", delay_s=0.2)]
     documents = [{"_key": "twice", "n": 1}, *({"n": 0} for _ in range(1500)), {"_key": uuid_of_name("twice"), "n": 2}]
     users = connect(server.urls).collection("users")
-    assert users.put_many(documents).written == 1502
-    assert users.get("twice") == {"n": 2}
+    assert users.put_many(documents) == 1502
+    assert bare(users.get("twice")) == {"n": 2}
 
 
 @pytest.mark.medium
@@ -205,7 +212,7 @@ def test_a_few_batches_are_on_their_way_at_once() -> None:
         return written(request)
 
     with ThemisClient(["http://fake"], transport=FakeTransport(answer), parallel=2) as client:
-        assert client.collection("users").put_many({"n": n} for n in range(5000)).written == 5000
+        assert client.collection("users").put_many({"n": n} for n in range(5000)) == 5000
 
 
 async def test_a_few_batches_are_on_their_way_at_once_in_asyncio() -> None:
@@ -219,7 +226,7 @@ async def test_a_few_batches_are_on_their_way_at_once_in_asyncio() -> None:
 
     both = asyncio.Barrier(2)
     async with AsyncThemisClient(["http://fake"], transport=Pairs(written), parallel=2) as client:
-        assert (await client.collection("users").put_many({"n": n} for n in range(5000))).written == 5000
+        assert (await client.collection("users").put_many({"n": n} for n in range(5000))) == 5000
 
 
 def written(request: Request) -> Response:
@@ -234,7 +241,7 @@ async def test_put_many_takes_an_async_iterable(server: ScriptedServer) -> None:
             yield {"n": n}
 
     async with AsyncThemisClient(server.urls) as client:
-        assert (await client.collection("users").put_many(rows())).written == 3
+        assert (await client.collection("users").put_many(rows())) == 3
 
 
 @pytest.mark.medium

@@ -16,12 +16,9 @@ import pytest
 from pydantic import BaseModel, Field, PlainSerializer, create_model, field_serializer
 
 import themis
-from clients.python.tests.scripted_queries import query_response
-from themis import ConfigurationError, EncodingError, ThemisClient
-from themis.collection import items_of
+from themis import ConfigurationError, EncodingError
+from themis.bulk_writes import items_of
 from themis.document_codec import DocumentCodec
-from themis.field_aliases import stored_request
-from themis.formats import LOSSLESS
 from themis.json_codec import decode_document, encode_document
 from themis.target import url_options
 from themis.testing import FakeTransport, json_response
@@ -53,7 +50,7 @@ def read(kind: Any, text: str) -> Any:
 
 
 def written(document: Any) -> str:
-    return encode_document(document, formats=LOSSLESS).decode().removeprefix('{"v":')[:-1]
+    return encode_document(document).decode().removeprefix('{"v":')[:-1]
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -90,7 +87,7 @@ def test_frames_are_encoded_like_documents(library: str) -> None:
     def stored(column: Any) -> str:
         table = pyarrow.table({"v": column})
         convert = {"arrow": pyarrow.table, "polars": polars.from_arrow, "pandas": pyarrow.Table.to_pandas}[library]
-        return written(next(items_of(convert(table), LOSSLESS)))
+        return written(next(items_of(convert(table))))
 
     for value, text in [
         (b"text", '"dGV4dA=="'),
@@ -146,7 +143,7 @@ def test_another_target_is_refused_without_showing_a_password(target: Any) -> No
 
 @pytest.mark.parametrize(
     ("name", "limit"),
-    [("Database", 20), ("DocumentCollection", 24), ("DatabaseTransaction", 2), ("TransactionDocumentCollection", 24)],
+    [("Database", 20), ("DocumentCollection", 24), ("DatabaseTransaction", 4), ("TransactionDocumentCollection", 24)],
 )
 def test_the_facade_is_small_documented_and_has_an_async_twin(name: str, limit: int) -> None:
     ours, twin = getattr(themis, name), getattr(themis, f"Async{name}")
@@ -214,13 +211,7 @@ class Invoice(BaseModel):
     ],
 )
 def test_an_operand_is_encoded_like_its_field(given: Any, stored: Any) -> None:
-    assert json.loads(encode_document(DocumentCodec(Invoice).fields.filter(given), formats=LOSSLESS)) == stored
-
-
-def test_the_older_client_encodes_only_operands_that_cannot_be_stored_forms() -> None:
-    given = {"total": {"$in": [ONE, 100]}, "due": {"$in": [DAY, "01.03.2026"]}, "other": 1}
-    stored = {"total": {"$in": [100, 100]}, "due": {"$in": ["01.03.2026"] * 2}, "other": 1}
-    assert stored_request(Invoice, {"filter": given}) == {"filter": stored}
+    assert json.loads(encode_document(DocumentCodec(Invoice).fields.filter(given))) == stored
 
 
 @pytest.mark.parametrize(
@@ -250,29 +241,3 @@ def test_a_mistake_is_refused_before_anything_is_sent(call: Any, message: str) -
     with themis.connect("http://fake", transport=transport) as db, pytest.raises(ConfigurationError, match=message):
         call(db.collection("invoices", Invoice))
     assert transport.requests == []
-
-
-def test_the_older_client_refuses_to_write_by_the_order_of_durations() -> None:
-    transport, minute = FakeTransport(lambda _: json_response(200, {})), timedelta(minutes=1)
-    with ThemisClient("http://fake", transport=transport, recommended=True) as db:
-        laps = db.collection("laps")
-        for write in (
-            lambda: laps.delete_where({"$or": [{"all": {"$elemMatch": {"$lt": minute}}}]}),
-            lambda: laps.update("a", min={"best": minute}),
-            lambda: laps.update("a", pull={"all": {"$gt": minute}}),
-            lambda: db.query("FOR l IN laps FILTER l.best < @limit REMOVE l IN laps", limit=minute),
-        ):
-            with pytest.raises(ConfigurationError, match="durations as text"):
-                write()
-    assert transport.requests == []
-
-
-def test_the_older_client_reads_but_does_not_write_by_a_range_over_unordered_text() -> None:
-    transport, overdue = FakeTransport(lambda _: query_response([])), {"due": {"$lt": DAY}}
-    with ThemisClient("http://fake", transport=transport) as db:
-        invoices = db.collection("invoices", type=Invoice)
-        with pytest.warns(UserWarning, match="does not sort"):
-            assert invoices.find(overdue) == []
-        with pytest.raises(ConfigurationError, match="does not sort"):
-            invoices.delete_where(overdue)
-    assert len(transport.requests) == 1

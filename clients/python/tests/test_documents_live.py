@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import warnings
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from decimal import Decimal
@@ -15,17 +14,17 @@ from fastapi.testclient import TestClient
 from pydantic import BaseModel, Field
 
 from clients.python.samples.web.user_directory import app
-from clients.python.tests.conftest import Connect
+from clients.python.tests.conftest import Connect, bare
 from themis import (
     AsyncThemisClient,
     BadRequest,
+    BatchError,
     ConfigurationError,
     DuplicateKey,
     EncodingError,
     EntityNotFound,
     InvalidName,
     PreconditionFailed,
-    QueryWarning,
     ThemisClient,
     read_as,
 )
@@ -69,20 +68,20 @@ class Person(BaseModel, extra="forbid"):
 
 @pytest.fixture
 def db(endpoint: str, connect: Connect, namespace: str) -> Any:
-    return connect(endpoint, namespace=namespace, decimals="exact")
+    return connect(endpoint, namespace=namespace)
 
 
 @pytest.mark.parametrize("form", [Wallet, WalletStruct, WalletDict, WalletModel])
 def test_every_read_is_typed_and_every_write_takes_its_result(db: Any, form: Any) -> None:
     wallets, wallet = db.collection("wallets", type=form), form(balance=EXACT, _key="w")
-    assert wallets.insert(wallet) == "w"
+    assert wallets.insert(wallet).key == "w"
     urn = db.put("document", "wallets", "w", wallet).urn
-    wallets.batch_put({"w": wallet}).raise_for_errors()
+    db.batch_put("document", "wallets", {"w": wallet}).raise_for_errors()
     wallets.patch("w", wallet)
     assert list(db.get("document", "wallets", "w")) == ["balance"]
-    assert wallets.get("w") == wallets.get(urn.uuid) == wallets.get_entity("w").doc == wallet
-    assert list(wallets.batch_get(["w", "x"])) == [wallet, None]
-    assert list(wallets) == wallets.find() == [wallets.find_one({"_key": "w"})] == [wallet]
+    assert wallets.get("w") == wallets.get(urn.uuid) == db.get("document", "wallets", "w", type=form) == wallet
+    assert wallets.get_many(["w", "x"]) == [wallet, None]
+    assert list(wallets.iterate()) == wallets.find() == [wallets.find_one({"_key": "w"})] == [wallet]
     assert read_as(db.query("FOR w IN wallets RETURN w")[0], form) == wallet
     assert wallets.update("w", inc={"balance": EXACT}) == form(balance=2 * EXACT, _key="w")
 
@@ -96,7 +95,7 @@ def test_a_fetched_object_can_be_stored_under_another_key(endpoint: str, namespa
         wallets.put("b", wallet)
         wallets.patch("b", wallet)
         wallets.put_many({"c": wallet})
-        wallets.batch_put({"d": wallet}).raise_for_errors()
+        db.batch_put("document", "wallets", {"d": wallet}).raise_for_errors()
         db.put("document", "wallets", "e", wallet)
         with db.transaction() as tx:
             tx.collection("wallets").put("f", wallet)
@@ -106,12 +105,11 @@ def test_a_fetched_object_can_be_stored_under_another_key(endpoint: str, namespa
 
 async def test_listings_and_feeds_are_typed_and_exact(endpoint: str, namespace: str) -> None:
     old, new = Wallet(EXACT, "w"), Wallet(EXACT + 1, "w")
-    async with AsyncThemisClient(endpoint, namespace, decimals="number") as db:
+    async with AsyncThemisClient(endpoint, namespace) as db:
         wallets = db.collection("wallets", type=Wallet)
-        await wallets.create("document", change_images=True)
+        await db.create_collection("wallets", "document", change_images=True)
         await wallets.insert(old)
-        assert [entity.doc async for entity in wallets.iterate()] == [old]
-        assert [entity.doc async for entity in wallets.iterate(include="version")] == [None]
+        assert [wallet async for wallet in wallets.iterate()] == [old]
         async with wallets.changes() as feed:
             await wallets.put("w", new)
             await wallets.put("w", {})
@@ -125,7 +123,7 @@ async def test_listings_and_feeds_are_typed_and_exact(endpoint: str, namespace: 
 @pytest.mark.parametrize(
     ("name", "write"),
     [
-        ("put", lambda tx: tx.put("document", "things", "b", {})),
+        ("put", lambda tx: tx.collection("things").put("b", {})),
         ("delete", lambda tx: tx.collection("things").delete("a")),
         ("update", lambda tx: tx.collection("things").update("a", inc={"n": 1})),
     ],
@@ -141,26 +139,13 @@ async def test_a_write_that_is_never_awaited_aborts(endpoint: str, namespace: st
         assert await db.collection("things").count() == 0
 
 
-def test_an_equality_that_misses_array_elements_warns(db: Any) -> None:
-    posts = db.collection("posts")
-    posts.put("p", {"tags": ["red"], "lines": [{"sku": "tea"}], "title": "x"})
-    for call in (posts.find, posts.find_one, posts.count, posts.delete_where, lambda where: posts.find(where, limit=1)):
-        with pytest.warns(QueryWarning, match=r"'tags' is an array.*\$has"):
-            assert not call({"tags": "red"})
-    for where in ({"lines.sku": "tea"}, {"$or": [{"tags": {"$in": ["red"]}}, {"title": "y"}]}):
-        with pytest.warns(QueryWarning, match=r"\$elemMatch"):
-            assert posts.find(where) == []
-    with warnings.catch_warnings(action="error"):
-        for correct in ({"title": "y"}, {"tags": ["blue"]}, {"tags": None}, {"tags": {"$has": "blue"}}):
-            assert posts.find(correct) == []
-
-
 def test_a_document_of_another_type_is_reported(db: Any) -> None:
     wallets = db.collection("wallets", type=Wallet)
-    key = wallets.insert(Wallet(EXACT))
+    key = wallets.insert(Wallet(EXACT)).key
     with pytest.raises(EncodingError, match=f"the update was applied, but wallets/{key} is not a valid Wallet"):
         wallets.update(key, unset="balance")
-    assert [failure.key for failure in wallets.batch_get([key]).failed] == [key]
+    with pytest.raises(BatchError, match=key):
+        wallets.get_many([key])
 
 
 def test_pages_cover_the_matches_in_order(db: Any) -> None:
@@ -180,10 +165,10 @@ def test_pages_cover_the_matches_in_order(db: Any) -> None:
             users.delete_where(wrong)
     with pytest.raises(EncodingError):
         users.delete_where({"age": 1, "n": msgspec.UNSET})
-    users.rename("people")
+    db.rename_collection("users", "people")
     people = db.collection("people")
     assert (users.count(), people.count()) == (0, 24)
-    people.truncate()
+    db.truncate_collection("people")
     assert people.find() == []
 
 
@@ -200,11 +185,11 @@ def test_updates_and_their_conditions(db: Any) -> None:
             upsert=True,
             idempotency_key=db.namespace,
         )
-    assert users.get("ida") == {"phone": None, "logins": 1, "tags": ["new"]}
+    assert bare(users.get("ida")) == {"phone": None, "logins": 1, "tags": ["new"]}
     users.patch("ida", {"logins": 5}, if_match=row["_rev"])
     with pytest.raises(PreconditionFailed):
         users.update("ida", inc={"logins": 1}, if_match=row["_rev"])
-    assert isinstance(users.batch_delete([("ida", row["_rev"])]).failed[0].error, PreconditionFailed)
+    assert isinstance(db.batch_delete("document", "users", [("ida", row["_rev"])]).failed[0].error, PreconditionFailed)
     with pytest.raises(ConfigurationError, match="unknown update operator 'increment'"):
         users.update("ida", increment={"logins": 1})
 
@@ -219,14 +204,14 @@ def test_a_model_changes_only_its_set_fields_and_null_stays(endpoint: str, names
             Person(address=Address(street=None)),
         ):
             if way == "patch":
-                assert people.patch("ida", change).version == people.get_entity("ida").version
+                assert people.patch("ida", change).rev == db.collection("people").get("ida")["_rev"]
             elif way == "update":
                 people.update("ida", set=change)
             else:
                 with db.transaction() as tx:
                     tx.collection("people").patch("ida", change)
         stored = {"name": "Ida", "phone": None, "address": {"town": "Ulm", "street": None}, "settings": {}}
-        assert db.collection("people").get("ida") == stored
+        assert db.get("document", "people", "ida") == stored
         assert people.get("ida")._key == "ida"
 
 
@@ -234,13 +219,13 @@ def test_any_string_or_integer_is_a_primary_key_value(db: Any, endpoint: str) ->
     invoices, numbers = db.collection("invoices"), [41, "2026/42", "", "..", "x" * 300]
     with pytest.raises(InvalidName):
         invoices.get("2026/42")
-    invoices.create("relational")
-    invoices.set_schema({}, primary_key=["number"])
+    db.create_collection("invoices", "relational")
+    db.set_schema("invoices", {}, primary_key=["number"])
     invoices.put_many({"number": number} for number in numbers)
-    assert list(invoices.batch_get(numbers)) == [{"number": number} for number in numbers]
+    assert list(map(bare, invoices.get_many(numbers))) == [{"number": number} for number in numbers]
     with ThemisClient(endpoint, db.namespace) as other, other.transaction() as tx:
         tx.collection("invoices").insert({"number": "2026/43"})
-        assert tx.collection("invoices").exists("2026/42")
+        assert tx.collection("invoices").get("2026/42")
     for number in (*numbers, "2026/43"):
         with pytest.raises(DuplicateKey):
             invoices.insert({"number": number})
@@ -250,19 +235,19 @@ def test_any_string_or_integer_is_a_primary_key_value(db: Any, endpoint: str) ->
 
 
 def test_a_transaction_finds_its_own_writes(endpoint: str, namespace: str) -> None:
-    with ThemisClient(endpoint, decimals="number") as db:
+    with ThemisClient(endpoint) as db:
         outside = db.collection("wallets", type=Wallet, namespace=namespace)
         outside.put_many([Wallet(EXACT, "a"), Wallet(Decimal(0), "b")])
         with db.transaction() as tx:
-            wallets = tx.collection("wallets", type=Wallet, namespace=namespace)
+            wallets = tx.collection(outside)
             wallets.put("c", Wallet(EXACT))
             assert wallets.update("c", inc={"balance": 1}) == wallets.get("c") == Wallet(EXACT + 1, "c")
             assert wallets.delete_where({"balance": 0}) == 1
             inside = wallets.find(sort="balance")
-            assert (inside, wallets.count()) == (wallets.batch_get(["a", "c"]), 2)
+            assert (inside, wallets.count()) == (wallets.get_many(["a", "c"]), 2)
             assert outside.get("c") is None
         with db.transaction(read_only=True) as tx:
-            wallets = tx.collection("wallets", type=Wallet, namespace=namespace)
+            wallets = tx.collection(outside)
             assert wallets.find(sort="balance") == inside
             with pytest.raises(ConfigurationError, match="read-only"):
                 wallets.update("a", inc={"balance": 1})
@@ -273,7 +258,7 @@ async def test_concurrent_updates_within_a_transaction_all_count(endpoint: str, 
         await db.collection("counters").put("c", {"n": 0})
         async with db.transaction() as tx:
             await asyncio.gather(*[tx.collection("counters").update("c", inc={"n": 1}) for _ in range(5)])
-        assert await db.collection("counters").get("c") == {"n": 5}
+        assert await db.get("document", "counters", "c") == {"n": 5}
 
 
 def test_the_web_sample(endpoint: str, monkeypatch: pytest.MonkeyPatch) -> None:

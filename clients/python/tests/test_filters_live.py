@@ -10,29 +10,30 @@ import msgspec
 import pytest
 
 from themis import BadRequest, ConfigurationError, NotFound, QueryError, ThemisClient
-from themis.filters import matching_to_send
 
 TITLES = {"a": "Tea\n", "b": "tea", "c": "rum\ntea"}
 
 
 @pytest.fixture
 def db(endpoint: str, namespace: str) -> Iterator[ThemisClient]:
-    with ThemisClient(endpoint, namespace, array_matching="elements") as client:
+    with ThemisClient(endpoint, namespace) as client:
         posts = {key: {"title": title, "by": [{"id": key, "n": 1}], "embedding": [1]} for key, title in TITLES.items()}
         client.collection("posts").put_many(posts)
         yield client
 
 
-def test_the_choice_of_the_client_applies_to_every_filter(db: ThemisClient) -> None:
+def test_every_filter_matches_elements(db: ThemisClient) -> None:
     posts, where = db.collection("posts"), {"by.id": re.compile("B", re.IGNORECASE)}
-    assert [found.key for found in posts.vector_search([1], metadata_filter=where)] == ["b"]
-    assert posts.vector_search([1], metadata_filter=where, array_matching="whole") == []
+    assert [found.key for found in posts.vector_search([1], filter=where)] == ["b"]
+    assert [found.key for found in db.vector_search([1], metadata_filter=where, collection="posts")] == ["b"]
+    assert db.vector_search([1], metadata_filter=where, collection="posts", array_matching="whole") == []
+    assert posts.search("tea", fields="title", filter=where).total == 1
+    assert db.search("posts", "tea", fields={"title": 1}, filter=where).total == 1
     assert [change.key for change in posts.changes(since="start", filter=where, follow=False)] == ["b"]
-    assert (posts.count(where), db.with_options(array_matching="whole").collection("posts").count(where)) == (1, 0)
+    assert posts.count(where) == 1
     with pytest.raises(QueryError, match="cannot sort by the elements"):
         posts.find(sort="by.id")
     with db.transaction() as tx:
-        assert tx.collection("posts").update("a", pull={"by": {"n": 1}}, array_matching="whole")["by"] != []
         assert tx.collection("posts").update("a", pull={"by": {"n": 1}})["by"] == []
 
 
@@ -62,19 +63,13 @@ def test_other_forms_are_refused(db: ThemisClient) -> None:
         with pytest.raises(BadRequest):
             posts.find(fields=fields)
     with pytest.raises(ConfigurationError, match="array_matching must be one of"):
-        posts.find(array_matching="mongodb")
-
-
-def test_only_what_an_older_node_would_misread_names_the_default() -> None:
-    assert matching_to_send(None, b'{"a":{"$ne":1}}', b'{"a":{"$each":[1]}}') is None
-    assert matching_to_send(None, b'{"a":{"$nin":[{"$regex":"x"}]}}') == "checked"
-    assert matching_to_send(None, None, b'{"a":{"n":{"$lt":1}}}') == "checked"
+        db.vector_search([1], metadata_filter={}, array_matching="checked")
 
 
 @pytest.mark.parametrize("sort", [None, "title"])
 def test_paging_does_not_end_quietly_when_its_collection_is_renamed(db: ThemisClient, sort: str | None) -> None:
     cursor = db.collection("posts").find(sort=sort, limit=1).next_cursor
-    db.collection("posts").rename("articles")
+    db.rename_collection("posts", "articles")
     assert list(db.collection("posts").find(sort=sort, limit=1)) == []
     with pytest.raises((NotFound, QueryError), match="posts"):
         db.collection("posts").find(sort=sort, limit=1, after=cursor)

@@ -16,10 +16,11 @@ import pydantic
 import pytest
 from pydantic import AliasPath, BaseModel, BeforeValidator, Field, PlainSerializer, PlainValidator, create_model
 
-from themis import EncodingError, ThemisClient, ValueFormats, read_as
-from themis.json_codec import decode_as, encode_document
+from themis import EncodingError, ThemisClient, read_as
+from themis.json_codec import encode_document
 from themis.pydantic_models import dump_model
 from themis.testing import FakeTransport, json_response, problem_response
+from themis.typed_decoding import decoder_of
 
 T = TypeVar("T")
 BINARY, EXACT = b"\xfb\xff\x00", Decimal("2.000000000000000007")
@@ -130,8 +131,7 @@ VALUES = [
 @pytest.mark.parametrize(("annotation", "value"), VALUES, ids=range(len(VALUES)))
 def test_a_field_round_trips(annotation: Any, value: Any) -> None:
     model = create_model("Thing", value=(annotation, ...))(value=value)
-    for formats in (ValueFormats("original"), ValueFormats("milliseconds", "number")):
-        assert decode_as(encode_document(model, formats=formats), type(model), "it") == model
+    assert decoder_of(type(model)).decode(encode_document(model), "it") == model
 
 
 def test_a_model_round_trips_inside_other_types() -> None:
@@ -173,10 +173,8 @@ def test_a_patch_has_the_set_fields_and_whole_list_items() -> None:
     assert dump_model(change, only_set=True) == {"nested": {"A": 1}, "items": [{"kind": "text", "body": "b"}]}
 
 
-@pytest.mark.parametrize(("status", "code"), [(404, "route_not_found"), (503, "not_ready")])
-def test_before_the_upgrade_null_is_stored_by_a_conditional_write(status: int, code: str) -> None:
+def test_null_is_stored_by_a_conditional_write_where_no_update_can_express_the_condition() -> None:
     responses = [
-        problem_response(status, code),
         json_response(200, {"item": 1}, etag='"1"'),
         problem_response(412, "precondition_failed"),
         json_response(200, {"item": 1, "concurrent": 2}, etag='"2"'),
@@ -184,6 +182,6 @@ def test_before_the_upgrade_null_is_stored_by_a_conditional_write(status: int, c
     ]
     transport = FakeTransport(lambda _: responses.pop(0))
     with ThemisClient("http://fake", transport=transport) as db:
-        assert db.collection("boxes").patch("b", Box(item=None)).version == 3
+        assert db.patch("document", "boxes", "b", Box(item=None), if_match=[1, 2]).version == 3
     last = transport.requests[-1]
     assert (last.headers["If-Match"], last.body) == ('"2"', b'{"item":null,"concurrent":2}')

@@ -174,32 +174,34 @@ def test_a_query_that_reads_is_retried_when_its_response_is_lost(
 
 
 @pytest.mark.parametrize("action", ["close_before", "close_after_commit", "truncate"])
-def test_a_query_that_may_write_is_never_sent_twice(
+def test_a_query_that_may_write_is_never_sent_twice_without_a_key(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries, action: Any
 ) -> None:
     server.faults.append(Fault(action, "POST", "/query/aql"))
     with pytest.raises(TransportError) as caught:
-        connect([server.url()]).query(INSERT)
+        connect([server.url()], idempotency_keys=False).query(INSERT)
     assert caught.value.outcome_unknown
     assert [seen.target for seen in server.entity_requests()] == ["/query/aql"]
 
 
-def test_only_a_query_that_is_given_a_key_carries_one() -> None:
+def test_only_a_query_that_writes_carries_a_key() -> None:
     transport = FakeTransport(lambda _: json_response(200, RESULT))
     with ThemisClient(["http://a:8080"], transport=transport, discover=False) as client:
         client.with_options(query_idempotency_key="order-17").query(INSERT)
         client.query(INSERT)
+        client.query("RETURN 1")
         with pytest.raises(ConfigurationError):
             client.with_options(query_idempotency_key="")
-    assert [request.headers.get("Idempotency-Key") for request in transport.requests] == ["order-17", None]
+    given, generated, absent = [request.headers.get("Idempotency-Key") for request in transport.requests]
+    assert (given, len(generated), absent) == ("order-17", 32, None)
 
 
-def test_a_query_that_may_write_is_not_sent_again_because_an_response_allows_it(
+def test_a_write_without_a_key_is_not_sent_again_although_a_response_allows_it(
     connect: Connect, server: ScriptedServer, queries: ScriptedQueries
 ) -> None:
     server.faults.append(Fault("status", "POST", "/query/aql", code="no_leader", retryable=True))
     with pytest.raises(Unavailable):
-        connect([server.url()]).query(INSERT)
+        connect([server.url()], idempotency_keys=False).query(INSERT)
     assert len(server.entity_requests()) == 1
 
 

@@ -72,5 +72,5 @@ def test_mistakes_are_reported(db: Database) -> None:
 
 
 def test_the_client_applies_its_defaults(db: Database, endpoint: str, namespace: str) -> None:
-    with ThemisClient(endpoint, namespace=namespace, array_matching="elements", consistency="eventual") as client:
+    with ThemisClient(endpoint, namespace=namespace, consistency="eventual") as client:
         assert client.search("products", "", filter={"v": 0}, consistency="strong").total == 2

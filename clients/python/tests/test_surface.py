@@ -11,7 +11,7 @@ import grimp
 import pytest
 
 import themis
-from themis import AsyncCollectionHandle, AsyncThemisClient, CollectionHandle, ThemisClient
+from themis import AsyncDocumentCollection, AsyncThemisClient, DocumentCollection, ThemisClient
 from themis.testing import FakeTransport, json_response
 from themis.transport import Request, Response
 from tools.codegen.targets import load_spec
@@ -77,13 +77,29 @@ def test_the_clients_are_twins() -> None:
 
 
 def test_handles_of_collections_are_twins() -> None:
-    ours, theirs = public(CollectionHandle), public(AsyncCollectionHandle)
+    ours, theirs = public(DocumentCollection), public(AsyncDocumentCollection)
     assert ours.keys() == theirs.keys() >= {"get", "put", "insert", "patch", "delete", "put_many", "count"}
     for name, member in ours.items():
+        if isinstance(member, property):
+            continue
         assert inspect.iscoroutinefunction(theirs[name]) is (name not in ITERATORS), name
         one, other = inspect.signature(member), inspect.signature(theirs[name])
         assert list(one.parameters) == list(other.parameters), name
         assert one.return_annotation == other.return_annotation.removeprefix("Async"), name
+
+
+def test_admin_has_every_method_about_the_cluster() -> None:
+    with themis.connect("http://fake") as db:
+        for name in public(ThemisClient):
+            if name.startswith("admin_"):
+                assert getattr(db.admin, name.removeprefix("admin_")) == getattr(db.client, name)
+        assert not hasattr(db.admin, "vector_search")
+
+
+@pytest.mark.parametrize("option", ["recommended", "datetimes", "decimals", "fill_keys", "array_matching"])
+def test_no_option_changes_the_encoding_or_the_matching(option: str) -> None:
+    with pytest.raises(TypeError, match=option):
+        ThemisClient(**{option: None})
 
 
 def test_options_of_the_clients_are_the_same() -> None:
@@ -98,7 +114,7 @@ def test_every_method_that_the_specification_names_is_there() -> None:
     named = {name for operation in operations for name in (operation.sdk_method, *operation.sdk_by_hand) if name}
     assert len(named) >= 45
     of_handles = {"find", "find_one", "update", "update_where", "delete_where"}
-    for client, handle in ((ThemisClient, CollectionHandle), (AsyncThemisClient, AsyncCollectionHandle)):
+    for client, handle in ((ThemisClient, DocumentCollection), (AsyncThemisClient, AsyncDocumentCollection)):
         assert not [name for name in named if not hasattr(handle if name in of_handles else client, name)]
 
 

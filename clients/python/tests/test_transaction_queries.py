@@ -13,10 +13,10 @@ import pytest
 from themis import (
     AsyncThemisClient,
     ConfigurationError,
+    DatabaseTransaction,
     QueryError,
     ThemisClient,
     TooLarge,
-    Transaction,
     transaction_requests,
 )
 from themis._generated.models import TransactionHandle
@@ -48,9 +48,9 @@ def run_async(db: ThemisClient, function: Any) -> Any:
 
 
 def test_six_clients_book_each_court_once(db: ThemisClient) -> None:
-    def book(tx: Transaction, court: int) -> None:
-        if not tx.query("FOR t IN things FILTER t.court == @c RETURN 1", c=court):
-            tx.query("INSERT {court: @c} INTO things", c=court)
+    def book(tx: DatabaseTransaction, court: int) -> None:
+        if not tx.query("FOR t IN things FILTER t.court == @c RETURN 1", {"c": court}):
+            tx.query("INSERT {court: @c} INTO things", {"c": court})
 
     with ThreadPoolExecutor(6) as threads:
         list(threads.map(lambda number: db.run_transaction(lambda tx: book(tx, number // 6)), range(24)))
@@ -84,7 +84,7 @@ def test_statements_send_only_new_writes_until_the_node_loses_the_others(db: The
         for n in range(20):
             if n == 15:
                 db.set_schema("things", {"required": ["n"]})
-            tx.query("INSERT {n: @n} INTO things", n=n)
+            tx.query("INSERT {n: @n} INTO things", {"n": n})
     assert sent == [*range(9), *[1] * 7, 15, *[1] * 4]
     assert db.query("FOR t IN things SORT t.n RETURN t.n") == list(range(20))
 
@@ -125,9 +125,9 @@ def test_a_reservation_is_renewed_while_the_function_runs(db: ThemisClient, monk
 def test_concurrent_statements_run_in_order(db: ThemisClient) -> None:
     async def append(tx: Any) -> None:
         await asyncio.gather(
-            tx.insert("document", "things", {"_key": "a", "list": []}),
-            *[tx.query("FOR t IN things UPDATE t WITH {list: PUSH(t.list, @n)} IN things", n=n) for n in range(4)],
-            tx.patch("document", "things", "a", {"done": True}),
+            tx.collection("things").insert({"_key": "a", "list": []}),
+            *[tx.query("FOR t IN things UPDATE t WITH {list: PUSH(t.list, @n)} IN things", {"n": n}) for n in range(4)],
+            tx.collection("things").patch("a", {"done": True}),
         )
 
     run_async(db, append)

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from clients.python.tests.conftest import bare
 from themis import (
     AsyncThemisClient,
     ConfigurationError,
@@ -39,7 +40,7 @@ def random_object(rng: random.Random, depth: int = 2) -> dict[str, Any]:
 
 
 def play(handle: Any, steps: list[tuple[Any, ...]]) -> list[Any]:
-    return [result if op == "get" else None for op, *args in steps for result in [getattr(handle, op)(*args)]]
+    return [bare(result) if op == "get" else None for op, *args in steps for result in [getattr(handle, op)(*args)]]
 
 
 @pytest.mark.slow
@@ -70,10 +71,10 @@ def test_sixteen_clients_all_get_through_on_two_hot_keys(db: ThemisClient, endpo
     db.collection("accounts").put_many({"a": {"n": 0}, "b": {"n": 0}})
 
     def transfer(tx: Any) -> int:
-        a, b = tx.get("document", "accounts", "a"), tx.get("document", "accounts", "b")
+        a, b = tx.collection("accounts").get("a"), tx.collection("accounts").get("b")
         assert a["n"] + b["n"] == 0  # fails on a torn read, which must be rerun
-        tx.put("document", "accounts", "a", {"n": a["n"] - 1})
-        tx.put("document", "accounts", "b", {"n": b["n"] + 1})
+        tx.collection("accounts").put("a", {"n": a["n"] - 1})
+        tx.collection("accounts").put("b", {"n": b["n"] + 1})
         return b["n"]
 
     def work(_: int) -> list[int]:
@@ -93,8 +94,8 @@ def test_tasks_run_transactions_side_by_side_but_not_inside_each_other(endpoint:
         await counters.put("c", {"n": (one or {"n": 0})["n"] + 1})
 
     async def leave_a_call_running(tx: Any) -> None:
-        await tx.put("document", "counters", "c", {})
-        running.append(asyncio.create_task(tx.get("document", "counters", "d")))
+        await tx.collection("counters").put("c", {})
+        running.append(asyncio.create_task(tx.collection("counters").get("d")))
         await asyncio.sleep(0)
 
     async def main() -> None:
@@ -119,9 +120,9 @@ def test_documents_are_copied_both_ways(db: ThemisClient) -> None:
     with db.transaction() as tx:
         things = tx.collection("things")
         things.put("written", written)
-        for document in (written, things.get("read"), *things.batch_get(["read", "written"])):
+        for document in (written, things.get("read"), *things.get_many(["read", "written"])):
             document["list"].append(0)
-        assert things.batch_get(["read", "written"]) == [{"list": [1]}, {"list": [2]}]
+        assert list(map(bare, things.get_many(["read", "written"]))) == [{"list": [1]}, {"list": [2]}]
     assert db.get("document", "things", "written") == {"list": [2]}
 
 
@@ -130,19 +131,19 @@ def test_merging_in_the_client_loses_no_digit(db: ThemisClient) -> None:
     class Price:
         amount: Decimal
 
-    price, exact = Price(Decimal("0.12345678901234567890123")), db.with_options(decimals="number")
-    exact.put("document", "prices", "p", price)
-    with exact.transaction() as tx:
-        tx.batch_get("document", "prices", ["p"])
-        tx.patch("document", "prices", "p", {"o": None})
-        tx.patch("document", "prices", "p", {"o": {}})
-        assert tx.get("document", "prices", "p", type=Price) == price
+    price = Price(Decimal("0.12345678901234567890123"))
+    db.put("document", "prices", "p", price)
+    with db.transaction() as tx:
+        tx.collection("prices").get_many(["p"])
+        tx.collection("prices").patch("p", {"o": None})
+        tx.collection("prices").patch("p", {"o": {}})
+        assert tx.collection("prices", Price).get("p") == price
     assert db.get("document", "prices", "p", type=Price) == price
 
 
 def test_no_run_begins_after_max_elapsed(db: ThemisClient) -> None:
     def always_stale(tx: Any) -> None:
-        tx.batch_get("document", "things", ["a", "b"])
+        tx.collection("things").get_many(["a", "b"])
         db.put("document", "things", "a", {})
 
     with pytest.raises(TransactionConflict) as caught:
@@ -160,19 +161,63 @@ def test_misuse_is_refused_and_sends_nothing() -> None:
             things = tx.collection("things")
             with pytest.raises(ConfigurationError, match="nested"):
                 db.with_options(timeout=1).run_transaction(lambda _: None)
-        for late in (lambda: things.put("a", {}), lambda: tx.get("document", "things", "a"), tx.__enter__):
+        for late in (lambda: things.put("a", {}), lambda: tx.collection("things").get("a"), tx.__enter__, tx.commit):
             with pytest.raises(TransactionEnded):
                 late()
-        with pytest.raises(ConfigurationError, match="has not begun"):
-            db.transaction().put("document", "things", "a", {})
+        for end in (lambda tx: tx.commit(), lambda tx: tx.rollback()):
+            with pytest.raises(ConfigurationError, match="the function of a transaction cannot call"):
+                db.run_transaction(end)
+        with pytest.raises(ConfigurationError, match="cascades must be one of"):
+            db.transaction(cascades=None)
         with pytest.raises(ConfigurationError, match="AsyncThemisClient"):
             db.run_transaction(coroutine)
         with pytest.raises(ConfigurationError, match="generator"):
-            db.run_transaction(lambda tx: (yield tx.delete("document", "things", "a")))
+            db.run_transaction(lambda tx: (yield tx.collection("things").delete("a")))
         with pytest.raises(ConfigurationError, match="query_idempotency_key"):
             db.with_options(query_idempotency_key="once").transaction()
         with pytest.raises(ConfigurationError, match="max_attempts"):
             db.run_transaction(print, max_attempts=0)
-        with pytest.raises(TooLarge, match="20,001 entities read"), db.transaction() as tx:
-            tx.batch_get("document", "things", map(str, range(20_001)))
     assert transport.requests == []
+
+
+@pytest.mark.slow
+def test_more_reads_than_a_commit_can_validate_are_refused(db: ThemisClient) -> None:
+    with pytest.raises(TooLarge, match="20,001 entities read"), db.transaction() as tx:
+        tx.collection("things").get_many(map(str, range(20_001)))
+
+
+def test_a_single_attempt_ends_with_commit_or_rollback(db: ThemisClient) -> None:
+    first, second = db.transaction(), db.transaction()
+    for tx in (first, second):
+        tx.collection("things").insert({"_key": "a", "is_first": tx is first})
+    first.commit()
+    first.rollback()
+    with pytest.raises(TransactionConflict):
+        second.commit()
+    with db.transaction() as tx:
+        tx.collection("things").delete("a")
+        tx.rollback()
+    assert db.get("document", "things", "a") == {"is_first": True}
+
+
+async def test_a_rollback_that_is_never_awaited_does_not_commit(endpoint: str, namespace: str) -> None:
+    async def forget(db: AsyncThemisClient) -> None:
+        async with db.transaction() as tx:
+            await tx.collection("things").put("a", {})
+            tx.rollback()
+
+    async with AsyncThemisClient(endpoint, namespace) as db:
+        with pytest.raises(ConfigurationError, match=r"rollback\(\) was never awaited"):
+            await forget(db)
+        tx = db.transaction()
+        await tx.collection("things").put("b", {})
+        await tx.commit()
+        assert await db.query("FOR t IN things RETURN t._key") == ["b"]
+
+
+def test_a_handle_brings_its_model_into_a_transaction(db: ThemisClient) -> None:
+    db.create_collection("old", "vector")
+    for name in ("old", "new"):
+        with db.transaction() as tx:
+            tx.collection(db.collection(name, model="relational")).put("a", {})
+    assert {each.name: each.model for each in db.list_collections()} == {"old": "vector", "new": "relational"}

@@ -27,11 +27,11 @@ VALUES: dict[str, Any] = {
 }
 WRITTEN = {
     "id": "550e8400-e29b-41d4-a716-446655440000",
-    "total": "1234567890.12345678901234567890",
+    "total": 1234567890.12345678901234567890,
     "day": "2026-02-28",
-    "at": "2026-02-28T23:59:59.250000Z",
+    "at": "2026-02-28T23:59:59.250Z",
     "opens": "08:30:00",
-    "takes": "P1DT5S",
+    "takes": 86405,
 }
 
 
@@ -73,17 +73,17 @@ class AsTypedDict(TypedDict):
 
 
 @pytest.mark.parametrize("form", [AsDataclass, AsStruct, AsModel, AsTypedDict], ids=lambda form: form.__name__)
-def test_what_is_written_is_read_back(server: ScriptedServer, connect: Connect, form: type[Any]) -> None:
-    client = connect(server.urls)
-    orders, order = client.collection("orders"), form(**VALUES)
+def test_what_is_written_is_read_back(endpoint: str, namespace: str, connect: Connect, form: type[Any]) -> None:
+    client = connect(endpoint, namespace)
+    orders, order = client.collection("orders", form), form(**VALUES)
     orders.put("1", order)
-    assert orders.get("1") == WRITTEN
-    assert orders.get("1", type=form) == order
+    assert client.get("document", "orders", "1") == WRITTEN
+    assert orders.get("1") == order
     assert client.get("document", "orders", "1", type=form) == order
     assert client.get_by_urn("orders/1", type=form) == order
-    assert orders.get("2", type=form) is None
+    assert orders.get("2") is None
     assert read_as(client.get("document", "orders", "1"), form) == order
-    assert orders.put_many([order]).written == 1
+    assert orders.put_many([order]) == 1
 
 
 def test_a_number_is_a_decimal_with_all_its_digits(server: ScriptedServer, connect: Connect) -> None:

@@ -1,4 +1,4 @@
-"""Fetched keys, revisions, aliases and patches of typed documents, against a real node."""
+"""Keys, revisions, aliases and patches of typed documents, against a real node."""
 
 import copy
 from dataclasses import dataclass
@@ -10,9 +10,9 @@ import pytest
 from pydantic import BaseModel, Field, computed_field
 from pydantic.alias_generators import to_camel
 
-from clients.python.tests.conftest import Connect
-from themis import ConfigurationError, DuplicateKey, PreconditionFailed, PutManyError, ThemisClient, fetched_keys
-from themis.field_aliases import stored_request
+from clients.python.tests.conftest import bare
+from themis import ConfigurationError, DuplicateKey, PreconditionFailed, ThemisClient
+from themis.field_aliases import FieldTranslator
 
 
 @dataclass(slots=True)
@@ -84,72 +84,27 @@ def rows(db: Any) -> list[int]:
 
 
 @each_seat_type
-def test_copies_of_a_fetched_object_never_replace_it(db: Any, form: Any) -> None:
-    seats = db.collection("seats")
-    seats.put("a", {"row": 0})
-    seat = seats.get("a", type=form)
-    assert len(set(seats.put_many(in_row(seat, row) for row in (1, 2)).keys) - {"a"}) == 2
-    assert len({seats.insert(in_row(seat, 3), idempotency_key=db.namespace) for _ in range(2)}) == 1
-    db.insert("document", "seats", in_row(seat, 4))
-    db.put("document", "seats", "b", in_row(seat, 5))
-    with db.transaction() as tx:
-        tx.collection("seats").insert(in_row(tx.get("document", "seats", "a", type=form), 6))
-        tx.collection("seats").put("c", in_row(seat, 7))
-    with pytest.raises(PutManyError, match="fill_keys"):
-        seats.put_many([in_row(seat, 8)])
-    assert rows(db) == list(range(8))
-    assert db.collection("archive").put_many([seat]).keys == [db.collection("sold").insert(seat)] == ["a"]
-
-
-@each_seat_type
-def test_a_chosen_key_and_that_of_a_typed_handle_replace_the_document(db: Any, form: Any) -> None:
+def test_an_object_that_was_read_keeps_its_key(db: Any, form: Any) -> None:
     seats = db.collection("seats", type=form)
     seats.put("a", {"row": 0})
     fetched = db.get("document", "seats", "a", type=form)
-    seats.put_many([form(row=1, _key="a"), in_row(seats.get("a"), 2), ("a", in_row(fetched, 3))])
+    seats.put_many([form(row=1, _key="a"), in_row(seats.get("a"), 2), ("a", in_row(fetched, 4))])
+    db.put("document", "seats", "a", fetched)
+    seats.put_many([in_row(fetched, 3)])
     with pytest.raises(DuplicateKey):
         seats.insert(seats.get("a"))
     assert rows(db) == [3]
 
 
-@pytest.mark.parametrize(("fill_keys", "expected"), [(True, [1]), (False, [0, 1])])
-def test_fill_keys_decides_between_a_replacement_and_a_copy(
-    endpoint: str, connect: Connect, namespace: str, fill_keys: bool, expected: list[int]
-) -> None:
-    db = connect(endpoint, namespace=namespace, fill_keys=fill_keys)
-    seats = db.collection("seats")
-    seats.put("a", {"row": 0})
-    db.put("document", "seats", "a", seats.get("a", type=SeatDict))
-    seats.put_many([in_row(seats.get("a", type=Seat), 1)])
-    assert rows(db) == expected
-
-
-def test_a_primary_key_decides_where_a_fetched_row_goes(db: Any) -> None:
-    seats = db.collection("seats")
-    seats.create("relational")
-    seats.set_schema({}, primary_key=["row"])
-    seat = seats.get(seats.insert({"row": 1}), type=Seat)
-    assert [seats.put_many([in_row(seat, row)]).keys for row in (1, 2)] == [["1"], ["2"]]
-    assert seats.insert(in_row(seat, 3)) == "3"
-
-
-def test_a_fetched_key_is_remembered_only_while_it_is_in_use() -> None:
-    fetched_keys.mark_fetched(kept := Seat(0, "a"))
-    for row in range(5000):
-        fetched_keys.mark_fetched(Seat(row, "a"))
-    assert fetched_keys.fetched_key(kept) == "a"
-    assert len(fetched_keys._registry.entries) <= 1024
-
-
 @each_seat_type
 def test_every_read_fills_the_revision(db: Any, form: Any) -> None:
     seats = db.collection("seats", type=form)
-    version = seats.put("a", {"row": 0}).version
-    found = [seats.get("a"), seats.get_entity("a").doc, seats.find_one(), *seats.batch_get(["a"]), *seats]
-    found += [next(seats.iterate()).doc, next(iter(seats.changes(since="start", follow=False))).document]
+    version = int(seats.put("a", {"row": 0}).rev)
+    found = [seats.get("a"), db.get("document", "seats", "a", type=form), seats.find_one(), *seats.get_many(["a"])]
+    found += [*seats.iterate(), next(iter(seats.changes(since="start", follow=False))).document]
     for read_only in (False, True):
         with db.transaction(read_only=read_only) as tx:
-            found += [tx.get("document", "seats", "a", type=form), *tx.collection("seats", type=form).batch_get(["a"])]
+            found += [tx.collection(seats).get("a"), *tx.collection("seats", form).get_many(["a"])]
     (revision,) = {seat["_rev"] if form is SeatDict else seat._rev for seat in found}
     assert int(revision) == version
     seats.put("a", found[0], if_match=revision)
@@ -167,7 +122,7 @@ def test_field_names_address_their_aliases(db: Any, form: Any) -> None:
     with db.transaction() as tx:
         condition = {"$or": [{"all_legs": {"$elemMatch": leg}}]}
         assert tx.collection("trips", type=form).update_where(condition, inc={"all_legs.0.gate_number": 1}) == 1
-    assert db.collection("trips").get("a") == {
+    assert db.get("document", "trips", "a") == {
         "paidAt": 1,
         "firstLeg": stored,
         "allLegs": [stored],
@@ -189,7 +144,7 @@ def test_ambiguous_field_names_are_refused() -> None:
         (Odd, {"gate_number": 1}, "no path"),
     ):
         with pytest.raises(ConfigurationError, match=reason):
-            stored_request(kind, {"filter": condition})
+            FieldTranslator(kind).filter(condition)
 
 
 def test_a_patch_has_the_defaults_that_were_changed_in_place_and_no_others(db: Any) -> None:
@@ -215,7 +170,7 @@ def test_a_patch_has_the_defaults_that_were_changed_in_place_and_no_others(db: A
     jobs.update("c", set=job)
     db.run_transaction(lambda tx: tx.collection("jobs").patch("d", job))
     changed = {"steps": [], "labels": {"size": 2}, "audit": {"notes": ["seen"], "is_done": False}}
-    assert list(jobs.batch_get(list("abcd"))) == [{}, changed, changed, changed]
+    assert list(map(bare, jobs.get_many(list("abcd")))) == [{}, changed, changed, changed]
 
 
 def test_a_patch_of_all_fields_refreshes_the_computed_ones(db: Any) -> None:
@@ -229,4 +184,4 @@ def test_a_patch_of_all_fields_refreshes_the_computed_ones(db: Any) -> None:
     squares = db.collection("squares")
     squares.put("a", Square(side=2))
     squares.patch("a", Square(side=3))
-    assert squares.get("a") == {"side": 3, "area": 9}
+    assert bare(squares.get("a")) == {"side": 3, "area": 9}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import json
 from datetime import UTC, datetime, timedelta, timezone
 from decimal import Decimal
@@ -13,12 +12,11 @@ from urllib.request import Request, urlopen
 import numpy as np
 import pytest
 
-from clients.python.tests.conftest import Connect
+from clients.python.tests.conftest import Connect, bare
 from clients.python.tests.test_live import pytestmark
 from themis import (
     AlreadyExists,
     BadRequest,
-    CollectionHandle,
     ConfigurationError,
     DuplicateKey,
     EntityNotFound,
@@ -26,7 +24,6 @@ from themis import (
     PreconditionFailed,
     PutManyError,
     QueryConflict,
-    ThemisClient,
 )
 
 __all__ = ["pytestmark"]
@@ -99,45 +96,33 @@ def table(db: Any, *primary_key: str, **schema: Any) -> Any:
 
 def test_whatever_a_handle_does_first_finds_the_model(db: Any) -> None:
     urn = db.put("relational", "rows", "a", {"n": 1}).urn
-    assert db.collection("rows").get("a") == db.collection("rows").get(urn) == {"n": 1}
-    assert db.collection("rows").exists("a")
-    assert db.collection("rows").get_entity("a").key == "a"
-    assert list(db.collection("rows").batch_get(iter(["a", "z"]))) == [{"n": 1}, None]
-    assert db.collection("rows").patch("a", {"n": 2}, idempotency_key=urn.namespace).urn == urn
-    assert db.collection("rows").insert({"_key": "b"}) == "b"
-    assert db.collection("rows").put_many({"_key": f"k{n}"} for n in range(1500)).written == 1500
-    assert db.collection("rows").batch_delete(["b", "z"]).missing_keys == ["z"]
+    assert bare(db.collection("rows").get("a")) == bare(db.collection("rows").get(urn)) == {"n": 1}
+    assert list(map(bare, db.collection("rows", model="document").get_many(iter(["a", "z"])))) == [{"n": 1}, None]
+    assert db.collection("rows").patch("a", {"n": 2}, idempotency_key=urn.namespace).key == "a"
+    assert db.collection("rows").insert({"_key": "b"}).key == "b"
+    assert db.collection("rows").put_many({"_key": f"k{n}"} for n in range(1500)) == 1500
+    assert db.collection("rows").delete_many(["b", "z"]) == 1
     rows = db.collection("rows")
-    assert (rows.delete("a").key, rows.model, rows.count()) == ("a", "relational", 1500)
-    rows.drop()
-    rows.create("vector")
-    assert rows.put("a", {}).urn.model == "vector"
-    with pytest.raises(ModelMismatch):
-        db.collection("rows", model="document").get("a")
-
-
-def test_a_handle_has_what_the_client_has_for_one_collection() -> None:
-    of_one = {
-        name
-        for name, method in inspect.getmembers(ThemisClient, inspect.isfunction)
-        if "collection" in inspect.signature(method).parameters
-    }
-    assert len(of_one) > 20
-    assert [name for name in of_one if not hasattr(CollectionHandle, name.removesuffix("_collection"))] == []
+    assert (rows.delete("a"), rows.count()) == (True, 1500)
+    db.drop_collection("rows")
+    db.create_collection("rows", "vector")
+    rows.put("a", {})
+    assert db.get("vector", "rows", "a") == {}
 
 
 def test_put_many_derives_the_keys_that_insert_does(db: Any) -> None:
     rows = table(db, "shop", "n", properties={"shop": {"default": "main"}})
     documents = [{"shop": "a,b%", "n": 2**60}, {"shop": DECOMPOSED, "n": "x"}, {"n": -1}]
-    keys = [rows.insert(document) for document in documents]
+    keys = [rows.insert(document).key for document in documents]
     with pytest.raises(DuplicateKey, match="rows/main,-1 already exists") as taken:
         rows.insert({"n": -1})
     assert (taken.value.key, isinstance(taken.value, AlreadyExists)) == ("main,-1", True)
-    rows.batch_delete(keys).raise_for_errors()
-    assert db.collection("rows").put_many(documents).keys == keys
+    assert rows.delete_many(keys) == 3
+    db.collection("rows").put_many(documents)
+    assert sorted(row["_key"] for row in rows.find()) == sorted(keys)
     with pytest.raises(PutManyError, match=r"1 of 3 documents.*n is part of the primary key"):
         rows.put_many([{"shop": "s"}, {"n": "a/b"}, {"n": 5}])
-    assert (rows.count(), rows.get("main,a/b")) == (5, {"n": "a/b", "shop": "main"})
+    assert (rows.count(), bare(rows.get("main,a/b"))) == (5, {"n": "a/b", "shop": "main"})
 
 
 def test_of_rows_with_one_primary_key_the_last_one_stays(db: Any) -> None:
@@ -147,27 +132,26 @@ def test_of_rows_with_one_primary_key_the_last_one_stays(db: Any) -> None:
     documents[3999] = {"_key": "only", "id": "only", "n": 3999}
     documents[0] = {"id": "only", "n": 0}
     rows = table(db, "id")
-    done = rows.put_many(documents)
-    assert (done.written, done.keys) == (5500, [str(one["id"]) for one in documents])
-    assert {row["id"]: row["n"] for row in rows} == {one["id"]: one["n"] for one in documents}
+    assert rows.put_many(documents) == 5500
+    assert {row["_key"]: row["n"] for row in rows.find()} == {str(one["id"]): one["n"] for one in documents}
 
 
 def test_creating_may_find_a_collection_and_wait_for_an_index(db: Any) -> None:
     rows = db.collection("rows")
-    made = rows.create("relational", exist_ok=True)
-    assert db.create_collection("rows", "relational", exist_ok=True) == made == rows.describe()
+    made = db.create_collection("rows", "relational", exist_ok=True)
+    assert db.create_collection("rows", "relational", exist_ok=True) == made == db.get_collection("rows")
     with pytest.raises(AlreadyExists, match="already exists"):
         db.create_collection("rows", "relational")
     with pytest.raises(ModelMismatch):
         db.create_collection("rows", "document", exist_ok=True)
     rows.put("a", {"n": 1})
-    assert rows.create_index(["n"], wait=True).state == rows.get_index("n").state == "ready"
+    assert db.create_index("rows", ["n"], wait=True).state == db.get_index("rows", "n").state == "ready"
 
 
 def test_results_and_errors_show_names(db: Any) -> None:
     users = db.collection("users")
-    assert [done.key for done in users.batch_put({"alice": {"embedding": [1, 0]}}).ok] == ["alice"]
-    found = users.batch_get(["alice", "bob"])
+    assert [done.key for done in db.batch_put("document", "users", {"alice": {"embedding": [1, 0]}}).ok] == ["alice"]
+    found = db.batch_get("document", "users", ["alice", "bob"])
     assert (list(found.by_key()), found.missing_keys) == (["alice"], ["bob"])
     assert [match.key for match in users.vector_search([1, 0])] == ["alice"]
     with pytest.raises(EntityNotFound, match="users/bob"):
@@ -176,12 +160,11 @@ def test_results_and_errors_show_names(db: Any) -> None:
         users.insert({"_key": "alice"})
 
 
-def test_sortable_datetimes_and_decimals_as_numbers_compare_by_value(db: Any) -> None:
-    db = db.with_options(datetimes="sortable", decimals="number")
+def test_datetimes_and_decimals_compare_by_value(db: Any) -> None:
     noon = datetime(2026, 3, 1, 12, tzinfo=UTC)
     times = [
         noon.astimezone(timezone(timedelta(hours=9))),
-        noon + timedelta(microseconds=1),
+        noon + timedelta(microseconds=1001),
         noon + timedelta(seconds=1),
     ]
     prices = [Decimal("9.90"), Decimal("100"), Decimal("100.01")]
@@ -196,8 +179,8 @@ def test_sortable_datetimes_and_decimals_as_numbers_compare_by_value(db: Any) ->
 def test_a_hybrid_search_uses_declared_indexes_on_several_attributes(db: Any) -> None:
     notes = db.collection("notes")
     notes.put_many({"near": {"embedding": [1, 0]}, "title": {"title": "Taxes"}, "body": {"body": "A tax form"}})
-    assert notes.create_index(["embedding"], type="vector", dimensions=2, wait=True).state == "ready"
-    assert notes.create_index(["title", "body"], type="fulltext", analyzer="text_en", wait=True).state == "ready"
+    assert notes.create_index(["embedding"], type="vector", dimensions=2).state == "ready"
+    assert notes.create_index(["title", "body"], type="fulltext", analyzer="text_en").state == "ready"
 
     def found(*names: str) -> set[str]:
         return {match.key for match in notes.vector_search([1, 0], text="tax", text_attributes=list(names))}
@@ -213,10 +196,10 @@ def test_arrays_of_numpy_are_lists(db: Any) -> None:
     vectors, rows = np.eye(2, dtype=np.float32), db.collection("rows")
     keys = np.array(["x", "y"])
     rows.put_many((key, {"embedding": vector}) for key, vector in zip(keys, vectors, strict=True))
-    assert list(rows.batch_get(keys)) == [{"embedding": [1, 0]}, {"embedding": [0, 1]}]
+    assert list(map(bare, rows.get_many(keys))) == [{"embedding": [1, 0]}, {"embedding": [0, 1]}]
     assert [match.key for match in rows.vector_search(vectors[1], np.int64(1))] == ["y"]
     assert db.query("FOR r IN rows FILTER r._key IN @keys RETURN @n", keys=keys[:1], n=np.arange(2)) == [[0, 1]]
-    assert rows.delete("x", if_match=np.int64(rows.get_entity("x").version))
+    assert rows.delete("x", if_match=np.int64(rows.get("x")["_rev"]))
     cpu = db.collection("cpu")
     times = np.array(["2026-03-01T12:00:00.001", "2026-03-01T12:00:01"], "datetime64[ns]")
     cpu.append_points({"time": times, "load": np.array([0.5, np.inf], np.float32)})

@@ -59,7 +59,7 @@ def test_feeds_hold_a_bounded_number_of_connections_outside_the_pool(
         waits = [threads.submit(next, db.changes("rooms")) for _ in range(3)]
         try:
             wait_until(lambda: len(idle.waiting) == 2 and idle.short_polls > 0, 20)
-            assert db.collection("rooms").get("lobby", timeout=20) == {}
+            assert db.get("document", "rooms", "lobby", timeout=20) == {}
         finally:
             db.close()
         assert [type(wait.exception(20)) for wait in waits] == [ClientClosed] * 3

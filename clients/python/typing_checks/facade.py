@@ -3,7 +3,16 @@
 from dataclasses import dataclass
 from typing import Any, assert_type
 
-from themis import AsyncDatabase, AsyncDatabaseTransaction, Collection, Database, Page
+from themis import (
+    AsyncDatabase,
+    AsyncDatabaseTransaction,
+    ClusterStatus,
+    Collection,
+    Database,
+    DocumentCollection,
+    Page,
+    ThemisClient,
+)
 
 
 @dataclass
@@ -23,6 +32,16 @@ def check_blocking(db: Database) -> None:
     assert_type(db.query("FOR u IN users RETURN u", type=User)[0], User)
     assert_type(db.transaction(lambda tx: tx.collection(users).get("ida")), User | None)
     assert_type(db.admin.list_collections(), list[Collection])
+    assert_type(db.admin.status(), ClusterStatus)
+    # mypy fails on an unused ignore, so this asserts the error.
+    users.update("ida", increment={"logins": 1})  # type: ignore[call-arg]
+
+
+def check_client(client: ThemisClient, bare: DocumentCollection) -> None:
+    """The client returns the same handle and the same transaction. Without a type, documents are dicts."""
+    assert_type(bare.get("ida"), dict[str, Any] | None)
+    assert_type(client.collection("users", User, namespace="shop"), DocumentCollection[User])
+    assert_type(client.transaction().collection("users", User).get_many(["ida"]), list[User | None])
 
 
 async def check_async(db: AsyncDatabase) -> None:

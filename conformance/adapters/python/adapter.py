@@ -45,6 +45,7 @@ _FEATURES = (
     "scripts",
     "many_shards",
     "concurrency",
+    "version_check",
     "change_images",
     "documents",
 )

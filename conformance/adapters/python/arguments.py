@@ -191,7 +191,7 @@ def client_options(options: JSON, mode: str, hooks: list[Hooks]) -> JSON:
             found["retry_budget"] = RetryBudget(**value)
         elif name == "tls":
             found["tls"] = TlsOptions(**value)
-        elif name not in ("exact_integers", "record_hooks", "failing_hooks"):
+        elif name not in ("record_hooks", "failing_hooks"):
             raise Unsupported(f"unknown option: {name}")
     return found
 

@@ -9,18 +9,19 @@ from typing import Any
 import documents
 from arguments import Unsupported
 
-from themis import ApiError, AsyncThemisClient, AsyncTransaction, ThemisClient, Transaction
+from themis import ApiError, AsyncDatabaseTransaction, AsyncThemisClient, DatabaseTransaction, ThemisClient
 
 JSON = dict[str, Any]
-_POSITIONAL = {
-    "get": ("uuid",),
-    "exists": ("uuid",),
-    "batch_get": ("uuids",),
-    "put": ("uuid", "data"),
-    "insert": ("data",),
-    "patch": ("uuid", "changes"),
-    "delete": ("uuid",),
+_CALLS = {
+    "get": ("get", "uuid"),
+    "exists": ("get", "uuid"),
+    "batch_get": ("get_many", "uuids"),
+    "put": ("put", "uuid", "data"),
+    "insert": ("insert", "data"),
+    "patch": ("patch", "uuid", "changes"),
+    "delete": ("delete", "uuid"),
 }
+"""The method of each step by key, and its positional arguments."""
 
 
 class _Raised(Exception):
@@ -50,12 +51,12 @@ class Script:
     def run(self, client: ThemisClient) -> JSON:
         """Run the steps with the blocking client."""
 
-        def function(tx: Transaction) -> list[Any]:
+        def function(tx: DatabaseTransaction) -> list[Any]:
             self._attempts += 1
             results: list[Any] = []
             for step in self._args["steps"]:
                 with _catching(step, results):
-                    results.append(self._step(client, tx, step, results))
+                    results.append(self._report(step, self._step(client, tx, step, results)))
             return results
 
         try:
@@ -66,18 +67,18 @@ class Script:
                 results = client.run_transaction(function, max_attempts=self._args.get("max_attempts"), **self._mode)
         except _Raised:
             return {"raised": True, "attempts": self._attempts}
-        return {"results": list(map(documents.shape, results)), "attempts": self._attempts}
+        return {"results": results, "attempts": self._attempts}
 
     async def run_async(self, client: AsyncThemisClient) -> JSON:
         """Run the steps with the async client."""
 
-        async def function(tx: AsyncTransaction) -> list[Any]:
+        async def function(tx: AsyncDatabaseTransaction) -> list[Any]:
             self._attempts += 1
             results: list[Any] = []
             for step in self._args["steps"]:
                 pending = self._step(client, tx, step, results)
                 with _catching(step, results):
-                    results.append(pending and await pending)
+                    results.append(self._report(step, pending and await pending))
             return results
 
         try:
@@ -90,11 +91,11 @@ class Script:
                 )
         except _Raised:
             return {"raised": True, "attempts": self._attempts}
-        return {"results": list(map(documents.shape, results)), "attempts": self._attempts}
+        return {"results": results, "attempts": self._attempts}
 
     def _step(self, client: Any, tx: Any, step: JSON, results: list[Any]) -> Any:
         op = step["op"]
-        if self._attempts > step.get("until_attempt", self._attempts):
+        if self._skips(step):
             return None
         if op == "raise":
             raise _Raised
@@ -104,9 +105,32 @@ class Script:
             return tx.query(step["query"], step.get("params"))
         if op in documents.OPS:
             return documents.call(tx, op, step)
-        if op not in _POSITIONAL:
+        if op not in _CALLS:
             raise Unsupported(f"unknown transaction step: {op}")
         given = {**step, "data": results[step["data_of"]]} if "data_of" in step else step
-        conditions = {name: step[name] for name in ("if_match", "if_none_match") if name in step}
-        handle = tx.collection(step["collection"], model=step.get("model"))
-        return getattr(handle, op)(*[given[name] for name in _POSITIONAL[op]], **conditions)
+        conditions = {"if_match": step["if_match"]} if "if_match" in step else {}
+        method, *names = _CALLS[op]
+        return getattr(tx.collection(step["collection"]), method)(*[given[name] for name in names], **conditions)
+
+    def _skips(self, step: JSON) -> bool:
+        return bool(self._attempts > step.get("until_attempt", self._attempts))
+
+    def _report(self, step: JSON, result: Any) -> Any:
+        """Convert the result of a step to its form in the protocol."""
+        match None if self._skips(step) else step["op"]:
+            case None | "put" | "patch" | "delete":
+                return None
+            case "get":
+                return _stored(result)
+            case "batch_get":
+                return list(map(_stored, result))
+            case "exists":
+                return result is not None
+            case "insert":
+                return result.key
+            case _:
+                return documents.shape(result)
+
+
+def _stored(document: JSON | None) -> JSON | None:
+    return document and {name: value for name, value in document.items() if name not in ("_key", "_rev")}

@@ -19,8 +19,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from themis._generated.admin import Admin as Admin
-    from themis._generated.admin import AsyncAdmin as AsyncAdmin
+    from themis._generated.async_admin import AsyncAdmin as AsyncAdmin
     from themis._generated.async_database import AsyncDatabase as AsyncDatabase
     from themis._generated.async_database_transaction import AsyncDatabaseTransaction as AsyncDatabaseTransaction
     from themis._generated.async_database_transaction import (
@@ -66,6 +65,7 @@ if TYPE_CHECKING:
     from themis._generated.models import Topology as Topology
     from themis._generated.models import UnreachableNode as UnreachableNode
     from themis._generated.models import VersionInfo as VersionInfo
+    from themis.admin import Admin as Admin
     from themis.async_client import AsyncThemisClient as AsyncThemisClient
     from themis.batch_result import BatchFailure as BatchFailure
     from themis.batch_result import BatchGetResult as BatchGetResult
@@ -80,8 +80,6 @@ if TYPE_CHECKING:
     from themis.changes import ChangeFeed as ChangeFeed
     from themis.client import ThemisClient as ThemisClient
     from themis.cluster import NodeHealth as NodeHealth
-    from themis.collection import AsyncCollectionHandle as AsyncCollectionHandle
-    from themis.collection import CollectionHandle as CollectionHandle
     from themis.connection import ConnectOptions as ConnectOptions
     from themis.connection import connect as connect
     from themis.connection import connect_async as connect_async
@@ -133,8 +131,6 @@ if TYPE_CHECKING:
     from themis.errors import Unavailable as Unavailable
     from themis.errors import UniqueViolation as UniqueViolation
     from themis.errors import WrongShard as WrongShard
-    from themis.formats import DatetimeOrderWarning as DatetimeOrderWarning
-    from themis.formats import ValueFormats as ValueFormats
     from themis.hooks import Hooks as Hooks
     from themis.hooks import RequestEnd as RequestEnd
     from themis.hooks import RequestRetry as RequestRetry
@@ -157,10 +153,6 @@ if TYPE_CHECKING:
     from themis.search import FacetCount as FacetCount
     from themis.search import SearchHit as SearchHit
     from themis.search import SearchResult as SearchResult
-    from themis.transaction import AsyncTransaction as AsyncTransaction
-    from themis.transaction import AsyncTransactionCollection as AsyncTransactionCollection
-    from themis.transaction import Transaction as Transaction
-    from themis.transaction import TransactionCollection as TransactionCollection
     from themis.transport import TlsOptions as TlsOptions
     from themis.urn import InvalidUrn as InvalidUrn
     from themis.urn import Urn as Urn
@@ -174,15 +166,12 @@ __all__ = [
     "ApiError",
     "AsyncAdmin",
     "AsyncChangeFeed",
-    "AsyncCollectionHandle",
     "AsyncDatabase",
     "AsyncDatabaseTransaction",
     "AsyncDocumentCollection",
     "AsyncEntityIterator",
     "AsyncRowStream",
     "AsyncThemisClient",
-    "AsyncTransaction",
-    "AsyncTransactionCollection",
     "AsyncTransactionDocumentCollection",
     "BadRequest",
     "BatchError",
@@ -201,7 +190,6 @@ __all__ = [
     "Collection",
     "CollectionChange",
     "CollectionCount",
-    "CollectionHandle",
     "CollectionNotFound",
     "CollectionOptionsChange",
     "CollectionSchemaChange",
@@ -210,7 +198,6 @@ __all__ = [
     "ConnectOptions",
     "Database",
     "DatabaseTransaction",
-    "DatetimeOrderWarning",
     "DiskFull",
     "DocumentCollection",
     "DocumentMatch",
@@ -288,8 +275,6 @@ __all__ = [
     "TooLarge",
     "TooManyRequests",
     "Topology",
-    "Transaction",
-    "TransactionCollection",
     "TransactionConflict",
     "TransactionDocumentCollection",
     "TransactionEnded",
@@ -300,7 +285,6 @@ __all__ = [
     "UnreachableNode",
     "UpdateOperators",
     "Urn",
-    "ValueFormats",
     "VersionInfo",
     "WriteReceipt",
     "WriteResult",
@@ -314,7 +298,8 @@ __all__ = [
 __version__ = "0.8.0"
 
 _MODULES = {
-    "_generated.admin": ["Admin", "AsyncAdmin"],
+    "admin": ["Admin"],
+    "_generated.async_admin": ["AsyncAdmin"],
     "_generated.async_database": ["AsyncDatabase"],
     "_generated.async_database_transaction": ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"],
     "_generated.async_document_collection": ["AsyncDocumentCollection"],
@@ -333,7 +318,6 @@ _MODULES = {
     "changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
     "client": ["ThemisClient"],
     "cluster": ["NodeHealth"],
-    "collection": ["AsyncCollectionHandle", "CollectionHandle"],
     "call_options": ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"],
     "connection": ["ConnectOptions", "connect", "connect_async"],
     "database": ["Database"],
@@ -352,7 +336,6 @@ _MODULES = {
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],
-    "formats": ["DatetimeOrderWarning", "ValueFormats"],
     "json_codec": ["read_as"],
     "listing": ["AsyncEntityIterator", "EntityIterator", "ListedEntity"],
     "names": ["InvalidName"],
@@ -362,7 +345,6 @@ _MODULES = {
     "retry": ["RetryBudget", "RetryPolicy"],
     "row_stream": ["AsyncRowStream", "RowStream"],
     "search": ["FacetCount", "SearchHit", "SearchResult"],
-    "transaction": ["AsyncTransaction", "AsyncTransactionCollection", "Transaction", "TransactionCollection"],
     "transport": ["TlsOptions"],
     "urn": ["InvalidUrn", "Urn"],
 }  # fmt: skip

@@ -8,11 +8,11 @@ from typing import Any, cast
 import msgspec
 
 from themis import __version__
+from themis._generated.models import Model
 from themis.arrays import as_builtin
 from themis.core import Core
 from themis.errors import ConfigurationError
 from themis.filters import with_patterns
-from themis.formats import LOSSLESS
 from themis.hooks import Hooks
 from themis.json_codec import Document, encode_document
 from themis.login import PasswordLogin
@@ -54,7 +54,7 @@ def build_core(
     datacenter: str | None = None,
     rack: str | None = None,
     sessions: bool = True,
-    model: str | None = None,
+    model: Model | None = None,
     discover: bool = True,
 ) -> Core:
     """The core of a client; raises ConfigurationError."""
@@ -81,12 +81,7 @@ def build_core(
             rack=rack,
             sessions=sessions,
             model=model,
-            array_matching="elements",
             discover=discover,
-            formats=LOSSLESS,
-            fill_keys=True,
-            retries_write_queries=True,
-            reruns_reads=True,
         ),
         login=login,
     )
@@ -125,15 +120,15 @@ def keys_of(items: Iterable[Any]) -> list[Any]:
     return list(as_builtin(items))
 
 
-def encode_values(core: Core, values: Mapping[str, Any], what: str) -> Any:
-    """Encode values in the client's formats, so that they compare equal to those in documents."""
-    return msgspec.Raw(encode_document(values, what, formats=core.options.formats))
+def encode_values(values: Mapping[str, Any], what: str) -> Any:
+    """Encode values like those of documents, so that they compare equal."""
+    return msgspec.Raw(encode_document(values, what))
 
 
-def encode_filter(core: Core, filter: Mapping[str, Any], what: str) -> Any:
+def encode_filter(filter: Mapping[str, Any], what: str) -> Any:
     """Like `encode_values`, for a filter, which may have compiled patterns."""
-    check_ranges(core.options.formats, filter)
-    return encode_values(core, with_patterns(filter), what)
+    check_ranges(filter)
+    return encode_values(with_patterns(filter), what)
 
 
 def namespace_of(core: Core, namespace: str | None) -> str:

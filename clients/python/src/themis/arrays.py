@@ -18,26 +18,26 @@ class Array(Protocol):
         ...
 
 
-def as_builtin(value: Any, *, keep_nanoseconds: bool = True) -> Any:
+def as_builtin(value: Any) -> Any:
     """Convert an array to a list and a numpy scalar to a Python one; return anything else unchanged."""
     if value.__class__ in _BUILTINS:
         return value
     if value.__class__.__module__.startswith("numpy") and value.dtype.kind in "mM":
-        return _times(value, keep_nanoseconds or value.dtype.kind == "m")
+        return _times(value)
     convert = getattr(value, "tolist", None) or getattr(value, "to_list", None)
     return value if convert is None else convert()
 
 
-def _times(value: Any, keep_nanoseconds: bool) -> Any:
+def _times(value: Any) -> Any:
     """Convert datetimes and durations. `tolist` turns nanosecond values into integers, misread as milliseconds."""
     if value.dtype.name in _DATE_TYPES:
         return value.tolist()
     coarse = value.astype(f"{value.dtype.kind}8[us]")
     # NaT differs from itself, and becomes None.
-    if not keep_nanoseconds or ((coarse == value) | (value != value)).all():
+    if ((coarse == value) | (value != value)).all():
         return coarse.tolist()
     if value.ndim:
-        return [_times(member, keep_nanoseconds) for member in value]
+        return [_times(member) for member in value]
     if value.dtype.kind == "m":
         raise ValueError(f"a duration must be a whole number of microseconds, not {value}")
     return str(value.astype("M8[ns]"))

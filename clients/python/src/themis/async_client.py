@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
 from themis._generated.async_batch_methods import AsyncBatchMethods
 from themis._generated.async_cluster_methods import AsyncClusterMethods
+from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis._generated.async_entity_methods import AsyncEntityMethods
 from themis._generated.async_frame_methods import AsyncFrameMethods
 from themis._generated.async_methods import AsyncOperationMethods
@@ -17,7 +18,6 @@ from themis.arguments import build_core, namespace_of, read_options
 from themis.async_driver import AsyncDriver
 from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.client_state import ClientState
-from themis.collection import AsyncCollectionHandle
 from themis.flow import Flow
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
@@ -225,30 +225,28 @@ class AsyncThemisClient(
 
     @overload
     def collection(
-        self, name: str, *, type: None = None, model: Model | None = None, namespace: str | None = None
-    ) -> AsyncCollectionHandle: ...
+        self, name: str, type: None = None, *, model: Model | None = None, namespace: str | None = None
+    ) -> AsyncDocumentCollection: ...
 
     @overload
     def collection(
-        self, name: str, *, type: type[_T], model: Model | None = None, namespace: str | None = None
-    ) -> AsyncCollectionHandle[_T]: ...
+        self, name: str, type: type[_T], *, model: Model | None = None, namespace: str | None = None
+    ) -> AsyncDocumentCollection[_T]: ...
 
     def collection(
-        self, name: str, *, type: type[Any] | None = None, model: Model | None = None, namespace: str | None = None
-    ) -> AsyncCollectionHandle[Any]:
-        """Return a handle bound to one collection. No request is sent.
+        self, name: str, type: type[Any] | None = None, *, model: Model | None = None, namespace: str | None = None
+    ) -> AsyncDocumentCollection[Any]:
+        """Return a handle to a collection, as `Database.collection` does. No request is sent.
 
         Args:
-            name: The collection's name. The first write creates it.
-            type: The dataclass, `msgspec.Struct`, TypedDict or pydantic model that reads return.
-            model: The required model. If omitted, the handle detects it, and a new collection gets the client's
-                `model`, else document.
+            name: The collection's name.
+            type: The dataclass, pydantic model, `msgspec.Struct` or TypedDict of its documents.
+            model: The model that the first write gives a missing collection. By default the client's `model`, else
+                graph for edges, else document. An existing collection keeps its own.
             namespace: The namespace; by default the client's.
         """
-        chosen = model if model is not None else cast("Model", self._core.options.model or "document")
-        return AsyncCollectionHandle(
-            self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None, type=type
-        )
+        client = self if model is None and namespace is None else self.with_options(model=model, namespace=namespace)
+        return AsyncDocumentCollection(client, name, type)
 
     # Lifecycle
 

@@ -169,7 +169,7 @@ def batch_put(
 
     def encode(index: int, urn: str, where: Address) -> bytes:
         _, document, if_match = entries[index]
-        return put_item(urn, where.name, encode_for(document, where, core.options.formats), if_match)
+        return put_item(urn, where.name, encode_for(document, where), if_match)
 
     return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s, ordered=ordered)
 

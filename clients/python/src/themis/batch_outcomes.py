@@ -26,7 +26,7 @@ class BatchFailure(msgspec.Struct, frozen=True):
 
 
 class PutManyResult(msgspec.Struct, frozen=True):
-    """The result of `put_many`.
+    """What a `put_many` that failed has written.
 
     Attributes:
         written: The number of documents written.

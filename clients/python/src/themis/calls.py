@@ -15,9 +15,9 @@ import msgspec
 from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
 from themis.cancellation import CancellationToken
 from themis.core import OPERATION, Call, Core, Reply, perform
-from themis.filters import matching_to_send
+from themis.filters import ELEMENTS
 from themis.flow import Flow
-from themis.json_codec import FloatHook, encode_document, encode_request, json_decoder
+from themis.json_codec import FloatHook, encode_request, json_decoder
 from themis.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
 from themis.session import HEADER
@@ -74,8 +74,7 @@ def call_operation(
     if isinstance(body, SearchRequest):
         body = _with_client_defaults(core, body, headers)
     if isinstance(body, VectorSearch) and body.filter is not None:
-        chosen = body.array_matching or core.options.array_matching
-        body = msgspec.structs.replace(body, array_matching=matching_to_send(chosen, msgspec.json.encode(body.filter)))
+        body = msgspec.structs.replace(body, array_matching=body.array_matching or ELEMENTS)
     if body is not None:
         headers["Content-Type"] = "application/json"
     path = path or {}
@@ -105,19 +104,18 @@ def call_operation(
 
 
 def _with_client_options(core: Core, request: DetachedQueryRequest) -> DetachedQueryRequest:
-    """Apply what the client applies to any query: the options of `with_options`, and its formats of values."""
+    """Apply what the client applies to any query: the options of `with_options`."""
     given = msgspec.structs.asdict(request.options or DetachedQueryOptions())
     for name, value in given.items():
         given[name] = getattr(core.options.query.options, name, None) if value is None else value
-    params = encode_document(request.params or {}, "a parameter", formats=core.options.formats)
-    return msgspec.structs.replace(request, params=msgspec.Raw(params), options=DetachedQueryOptions(**given))
+    return msgspec.structs.replace(request, options=DetachedQueryOptions(**given))
 
 
 def _with_client_defaults(core: Core, request: SearchRequest, headers: dict[str, str]) -> SearchRequest:
     """Apply what the client applies to a `find`: its consistency, its session and its array matching."""
     read = core.options.read.override(request.consistency, request.max_lag_ms)
     consistency, max_lag_ms = read_level(core, read, headers)
-    matching = request.array_matching or core.options.array_matching
+    matching = request.array_matching or ELEMENTS
     return msgspec.structs.replace(request, consistency=consistency, max_lag_ms=max_lag_ms, array_matching=matching)
 
 

@@ -13,21 +13,17 @@ from typing import Any, Final, Generic, Self, cast
 import msgspec
 
 from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
-from themis.arguments import namespace_of
+from themis.arguments import encode_filter, namespace_of
 from themis.calls import Value, call_operation, timeout_of
 from themis.cancellation import CancellationToken, WaitCanceled
 from themis.core import Core
 from themis.document_codec import DocumentCodec
 from themis.document_type import DocumentT
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
-from themis.field_aliases import stored_request
-from themis.filters import matching_to_send, with_patterns
+from themis.filters import ELEMENTS
 from themis.flow import Flow, Sleep
 from themis.hooks import logger
-from themis.json_codec import encode_document
 from themis.options import check_name
-from themis.range_filters import check_ranges
-from themis.typed_decoding import convert_document
 from themis.urn import Urn
 
 __all__ = ["AsyncChangeFeed", "Change", "ChangeFeed", "ChangeReader"]
@@ -81,20 +77,14 @@ class ChangeReader:
         follow: bool = True,
         namespace: str | None = None,
         timeout: float | None = None,
-        type: type[Any] | None = None,
         codec: DocumentCodec | None = None,
     ) -> None:
         if not isinstance(cast("object", since), str) or not since:
             raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
-        filter = stored_request(type, {"filter": filter})["filter"] if codec is None else codec.fields.filter(filter)
-        check_ranges(core.options.formats, filter)
-        condition = (
-            None
-            if filter is None
-            else encode_document(with_patterns(filter), "the filter", formats=core.options.formats)
-        )
+        filter = filter if codec is None else codec.fields.filter(filter)
+        condition = None if filter is None else bytes(encode_filter(filter, "the filter"))
         given = [collection] if isinstance(collection, str) else collection
         if not isinstance(cast("object", given), Sequence):
             raise ConfigurationError(f"collection must be a name or a list of names, not {collection!r}")
@@ -102,14 +92,13 @@ class ChangeReader:
             raise ConfigurationError("a change feed needs at least one collection")
         core = core if codec is None else codec.reading(core)
         self._codec = codec
-        self._core = core if type is None else core.with_raw_numbers()
-        self._type = type
+        self._core = core
         self._path = {"namespace": namespace_of(core, namespace), "collection": names[0]}
         self._filters: dict[str, Value] = {
             "types": None if types is None else ",".join(types),
             "key_prefix": key_prefix,
             "filter": None if condition is None else condition.decode(),
-            "array_matching": matching_to_send(core.options.array_matching, condition),
+            "array_matching": None if condition is None else ELEMENTS,
             "with": ",".join(names[1:]) or None,
         }
         self._follow = follow
@@ -148,9 +137,7 @@ class ChangeReader:
         )
 
     def _decode(self, document: dict[str, Any] | None, key: str, version: int | None) -> Any:
-        if self._codec is not None:
-            return self._codec.decode_entity(document, key, version)
-        return convert_document(document, self._type, self._path["collection"], key, version)
+        return document if self._codec is None else self._codec.decode_entity(document, key, version)
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""
@@ -198,27 +185,18 @@ class ChangeReader:
         self, query: dict[str, Value], timeout_s: float, began: float, long_poll: CancellationToken | None
     ) -> Flow[ChangeBatch]:
         since = self._fetched
-
-        def call(operation_id: str, query: dict[str, Value], body: ChangesRequest | None = None) -> Flow[ChangeBatch]:
-            return call_operation(
-                self._core,
-                operation_id,
-                ChangeBatch,
-                timeout_s,
-                path=self._path,
-                query=query,
-                body=body,
-                began=began,
-                long_poll=long_poll,
-            )
-
-        if len(since) > _URL_POSITION_MAX:
-            try:
-                return (yield from call("pollChanges", query, ChangesRequest(since=since)))
-            except ApiError as error:
-                if error.code != "method_not_allowed":  # release 0.4 takes positions only in the URL
-                    raise
-        return (yield from call("readChanges", {"since": since, **query}))
+        is_long = len(since) > _URL_POSITION_MAX
+        return call_operation(
+            self._core,
+            "pollChanges" if is_long else "readChanges",
+            ChangeBatch,
+            timeout_s,
+            path=self._path,
+            query=query if is_long else {"since": since, **query},
+            body=ChangesRequest(since=since) if is_long else None,
+            began=began,
+            long_poll=long_poll,
+        )
 
     def _add(self, batch: ChangeBatch) -> None:
         self._buffer.extend(batch.changes)

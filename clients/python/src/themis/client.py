@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
 from themis._generated.methods import OperationMethods
 from themis._generated.models import ChangeType, EntityList, Model
@@ -12,7 +12,7 @@ from themis.batch_methods import BatchMethods
 from themis.changes import ChangeFeed, ChangeReader
 from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
-from themis.collection import CollectionHandle
+from themis.document_collection import DocumentCollection
 from themis.entity_methods import EntityMethods
 from themis.flow import Flow
 from themis.frame_methods import FrameMethods
@@ -225,30 +225,28 @@ class ThemisClient(
 
     @overload
     def collection(
-        self, name: str, *, type: None = None, model: Model | None = None, namespace: str | None = None
-    ) -> CollectionHandle: ...
+        self, name: str, type: None = None, *, model: Model | None = None, namespace: str | None = None
+    ) -> DocumentCollection: ...
 
     @overload
     def collection(
-        self, name: str, *, type: type[_T], model: Model | None = None, namespace: str | None = None
-    ) -> CollectionHandle[_T]: ...
+        self, name: str, type: type[_T], *, model: Model | None = None, namespace: str | None = None
+    ) -> DocumentCollection[_T]: ...
 
     def collection(
-        self, name: str, *, type: type[Any] | None = None, model: Model | None = None, namespace: str | None = None
-    ) -> CollectionHandle[Any]:
-        """Return a handle bound to one collection. No request is sent.
+        self, name: str, type: type[Any] | None = None, *, model: Model | None = None, namespace: str | None = None
+    ) -> DocumentCollection[Any]:
+        """Return a handle to a collection, as `Database.collection` does. No request is sent.
 
         Args:
-            name: The collection's name. The first write creates it.
-            type: The dataclass, `msgspec.Struct`, TypedDict or pydantic model that reads return.
-            model: The required model. If omitted, the handle detects it, and a new collection gets the client's
-                `model`, else document.
+            name: The collection's name.
+            type: The dataclass, pydantic model, `msgspec.Struct` or TypedDict of its documents.
+            model: The model that the first write gives a missing collection. By default the client's `model`, else
+                graph for edges, else document. An existing collection keeps its own.
             namespace: The namespace; by default the client's.
         """
-        chosen = model if model is not None else cast("Model", self._core.options.model or "document")
-        return CollectionHandle(
-            self, name, chosen, namespace_of(self._core, namespace), finds_model=model is None, type=type
-        )
+        client = self if model is None and namespace is None else self.with_options(model=model, namespace=namespace)
+        return DocumentCollection(client, name, type)
 
     # Lifecycle
 

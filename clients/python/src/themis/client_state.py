@@ -11,7 +11,6 @@ import msgspec
 from themis._generated.models import Model, QueryOptimizer, QueryOptions
 from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.formats import ValueFormats
 from themis.options import Consistency, check_name, check_timeout
 
 __all__ = ["ClientState"]
@@ -49,11 +48,6 @@ class ClientState:
         """How many requests of a batch, or batches of `put_many`, are in flight at once."""
         return self._core.options.parallel
 
-    @property
-    def formats(self) -> ValueFormats:
-        """How the client writes datetimes and decimals."""
-        return self._core.options.formats
-
     def with_options(
         self,
         *,
@@ -85,7 +79,7 @@ class ClientState:
         Args:
             timeout: Seconds per call, including retries and waits.
             namespace: The default namespace of collections.
-            model: The model assumed for IDs such as `users/alice`.
+            model: The model assumed for IDs such as `users/alice`, and that of a collection that a handle creates.
             consistency: The consistency of reads and queries.
             max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
             batch_size: Maximum rows per response.

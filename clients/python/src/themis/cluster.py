@@ -46,10 +46,7 @@ def topology(core: Core, timeout_s: float | None) -> Flow[Topology]:
     reply = yield from perform(core, Call(_TOPOLOGY, _TOPOLOGY.path, timeout_of(core, timeout_s)))
     found = decode_body(reply, Topology)
     try:
-        view, held = TopologyView(found), core.router.view
-        # This form of the response never has the table's ID.
-        view.honors_query_keys = held is not None and held.cluster_id == view.cluster_id and held.honors_query_keys
-        core.router.install(view, reply.endpoint)
+        core.router.install(TopologyView(found), reply.endpoint)
     except ValueError as error:
         raise reply.malformed(f"the topology is invalid: {error}") from error
     return found

@@ -1,7 +1,7 @@
 """The retry loop of one logical call: attempts, backoff, redirects and the deadline. Sans-I/O, for both clients.
 
     perform(core, call)
-      ├─ no topology yet?          yield LoadTopology
+      ├─ no topology yet?          yield LoadTopology; fail if a node is too old
       ├─ a colocated namespace?    route by its placement key
       ├─ a replica read?           attach the session token
       ├─ choose a node             router.choose: leader, nearby replica, or any live node
@@ -33,7 +33,15 @@ from themis._generated.operations import OPERATIONS, Operation
 from themis.attempt import CallState, choose_endpoint, observe_headers, update_routing, with_placement, with_session
 from themis.cancellation import CancellationToken
 from themis.colocation import PlacementCache
-from themis.errors import ApiError, ClientClosed, ThemisError, TimeoutError, TransportError, api_error
+from themis.errors import (
+    ApiError,
+    ClientClosed,
+    ConfigurationError,
+    ThemisError,
+    TimeoutError,
+    TransportError,
+    api_error,
+)
 from themis.exact_float import parse_float
 from themis.feed_registry import FeedRegistry
 from themis.flow import FetchToken, Flow, LoadTopology, Send, Sleep
@@ -45,7 +53,6 @@ from themis.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.router import Router
 from themis.session import Session
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
-from themis.upgrade_hints import with_upgrade_hint
 
 __all__ = ["OPERATION", "Call", "Core", "Reply", "perform"]
 
@@ -210,7 +217,8 @@ class Core:
         self.login = login
         self.token_is_fetched = login is not None or not isinstance(options.token, str | None)
         self.refresh_wanted: Callable[[], None] = _no_refresh
-        self._float_hook: Callable[[str], Any] | None = None
+        self.float_hook: Callable[[str], Any] = parse_float
+        """Parses the fractions in documents and rows."""
 
     @property
     def token(self) -> str | None:
@@ -230,15 +238,8 @@ class Core:
     def with_raw_numbers(self, parse: Callable[[str], Any] = msgspec.Raw) -> Core:
         """The same client, but the fractions in its results keep their text: as `parse` wraps it."""
         other = copy(self)
-        other._float_hook = parse
+        other.float_hook = parse
         return other
-
-    @property
-    def float_hook(self) -> Callable[[str], Any] | None:
-        """How the fractions in documents and rows are parsed."""
-        if self._float_hook is not None:
-            return self._float_hook
-        return parse_float if self.options.formats.decimals == "exact" else None
 
     @staticmethod
     def new_id() -> str:
@@ -304,8 +305,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
         if call.endpoint is None and router.wants_topology and not call.anonymous:
             yield LoadTopology(min(remaining, _TOPOLOGY_TIMEOUT_S), is_refresh=False)
             remaining = state.deadline - core.clock()
-        if call.once and _may_resend_query(core, call):
-            call = msgspec.structs.replace(call, once=False, repeatable=True)
+        if router.refusal is not None and call.endpoint is None and not state.attempts and not call.anonymous:
+            raise ConfigurationError(router.refusal)
         state.key_hash = with_placement(core, call, headers)
         # Before choosing the node: this may upgrade the read to a strong one, which goes to the leader.
         target = with_session(core, call, state, headers) if call.read.any_replica else call.target
@@ -379,7 +380,7 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             state.tried.add(endpoint)
             reason = cause = rejection.code or f"status_{status}"
             retry_after_s = parse_retry_after(response.headers.get("retry-after"), core.wall_clock())
-            # Older releases respond to HEAD with a bare status and no error code.
+            # A response to HEAD has its code only in a header, which a proxy may drop.
             is_bare_503 = status == 503 and call.operation.method == "HEAD" and not rejection.code
             code = _BARE_503_CODE if is_bare_503 else rejection.code
             update_routing(core, state, code)
@@ -394,13 +395,6 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
         _report_retry(core, call, state, reason, wait_s)
         yield Sleep(wait_s, call.long_poll)
         waited_after = error
-
-
-def _may_resend_query(core: Core, call: Call) -> bool:
-    """Whether a query that writes is retried. Release 0.3, whose token table has no ID, ignores its key."""
-    view = core.router.view
-    honors_key = view is not None and view.honors_query_keys
-    return core.options.retries_write_queries and "Idempotency-Key" in call.headers and honors_key
 
 
 def _silence_s(core: Core, call: Call, state: CallState) -> float | None:
@@ -508,7 +502,7 @@ def _classify_status(
     unknown = state.outcome_unknown and (retryable or status >= 500 or status in (401, 403))
     error = api_error(
         status,
-        with_upgrade_hint(problem, call.operation.operation_id, call.target),
+        problem,
         attempts=state.attempts,
         request_id=state.request_id,
         retryable=retryable,

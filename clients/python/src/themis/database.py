@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
 from themis import frames, queries
-from themis._generated.admin import Admin
+from themis.admin import Admin
 from themis.call_options import (
     FeedSettings,
     QuerySettings,
@@ -19,12 +19,11 @@ from themis.changes import ChangeFeed, ChangeReader
 from themis.client import ThemisClient
 from themis.core import Core
 from themis.database_transaction import DatabaseTransaction
-from themis.document_codec import DocumentCodec
+from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_collection import DocumentCollection
 from themis.options import Consistency, IdempotencyKey
 from themis.query_result import Plan, Rows, emit_warnings
 from themis.row_stream import RowStream
-from themis.transaction import reject_generator
 
 if TYPE_CHECKING:
     import pandas
@@ -59,7 +58,7 @@ class Database:
 
     @property
     def client(self) -> ThemisClient:
-        """The client underneath, with the same connections and encoding: for URNs, and batches with conditions."""
+        """The client underneath, on the same connections: for URNs, and batches with conditions."""
         return self._client
 
     @overload
@@ -208,13 +207,8 @@ class Database:
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        reject_generator(function)
         return self._client.run_transaction(
-            lambda transaction: function(DatabaseTransaction(transaction)),
-            read_only=read_only,
-            max_attempts=max_attempts,
-            max_elapsed=max_elapsed,
-            cascades="immediate",
+            function, read_only=read_only, max_attempts=max_attempts, max_elapsed=max_elapsed
         )
 
     def next_value(self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> int:
@@ -223,9 +217,7 @@ class Database:
 
     def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> ChangeFeed:
         """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
-        return ChangeFeed(
-            ChangeReader(self._client._core, collections, codec=DocumentCodec(None), **options), self._run
-        )
+        return ChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
 
     def with_options(
         self,

@@ -1,13 +1,14 @@
-"""What the function of `Database.transaction` reads and writes through."""
+"""A transaction, and its handle to a collection."""
 
 # pyright: reportPrivateUsage=false
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Generic, NoReturn, TypeVar, Unpack, overload
+from typing import Any, Generic, NoReturn, Self, TypeVar, Unpack, overload
 
 from themis import queries
+from themis.bulk_writes import items_of
 from themis.call_options import (
     UNCONDITIONAL,
     Condition,
@@ -15,21 +16,20 @@ from themis.call_options import (
     key_list,
     revision_of,
 )
-from themis.collection import items_of
 from themis.document_codec import DocumentCodec
 from themis.document_collection import DocumentCollection
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
 from themis.filters import Projection, SortOrder
-from themis.flow import Flow
-from themis.formats import LOSSLESS
+from themis.flow import Flow, Runner
 from themis.json_codec import Document
-from themis.keys import EntityKey
+from themis.keys import EntityKey, keys_in
 from themis.page import Page
 from themis.put_many import Documents
 from themis.query_result import Rows
-from themis.transaction import Transaction, TransactionCollection
+from themis.transaction_attempt import Attempt, CollectionRef
+from themis.transaction_scheduler import CallScheduler
 
 __all__ = ["DatabaseTransaction", "TransactionDocumentCollection"]
 
@@ -40,10 +40,11 @@ _WRITES = ("insert", "put", "put_many", "patch", "update", "delete", "delete_man
 class DatabaseTransaction:
     """A serializable transaction. It reads its own writes, which take effect together at the commit or not at all."""
 
-    def __init__(self, transaction: Transaction) -> None:
-        self._transaction = transaction
-        self._run = transaction._run_statement
-        transaction._require_awaiting(self, ["query"])
+    def __init__(self, run: Runner, attempt: Attempt) -> None:
+        self._run = run
+        self._attempt = attempt
+        self._scheduler = CallScheduler(run, attempt)
+        self._scheduler.track_methods(self, ("query", "commit", "rollback"))
 
     @overload
     def collection(self, name: DocumentCollection[_T]) -> TransactionDocumentCollection[_T]: ...
@@ -58,17 +59,14 @@ class DatabaseTransaction:
         self, name: str | DocumentCollection[Any], type: type[Any] | None = None
     ) -> TransactionDocumentCollection[Any]:
         """Return a collection within this transaction: by name, or with the name, namespace and type of a handle."""
-        namespace = None
+        core = self._attempt.core
         if not isinstance(name, str):
-            if name._core.router is not self._transaction._core.router:
+            if name._core.router is not core.router:
                 raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
-            namespace, type, name = name._handle.namespace, type or name._codec.kind, name.name
-        handle = self._transaction.collection(name, namespace=namespace)
-        collection: TransactionDocumentCollection[Any] = TransactionDocumentCollection(
-            handle, DocumentCodec(type, name)
-        )
-        self._transaction._require_awaiting(collection, _WRITES)
-        return collection
+            core, type, name = name._core, type or name._codec.kind, name.name
+        keys_in("document", core.options.namespace, name)  # validates the name
+        collection = CollectionRef(core.options.model, core.options.namespace, name)
+        return TransactionDocumentCollection(self._scheduler, self._attempt, collection, DocumentCodec(type, name))
 
     @overload
     def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None) -> Rows: ...
@@ -79,23 +77,62 @@ class DatabaseTransaction:
     def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[Any] | None = None) -> Rows:
         """Run an AQL statement in this transaction, and return its rows. One that fails writes nothing."""
         codec = DocumentCodec(type)
-        rows = self._run(
-            self._transaction._attempt._statement(
-                lambda core, send: queries.query(codec.reading(core), text, params or {}, send)
-            )
-        )
+        flow = self._attempt.statement(lambda core, send: queries.query(codec.reading(core), text, params or {}, send))
+        rows = self._scheduler.run(flow, is_statement=True)
         return codec.decode_rows(rows)
+
+    def commit(self) -> None:
+        """Apply the writes of a transaction from `client.transaction()`, and end it.
+
+        Raises:
+            TransactionConflict: Something that it read has changed. Nothing was written.
+        """
+        self._reject_if_managed("commit", "return from it")
+        self._attempt.check_open()
+        self._end(commits=True)
+
+    def rollback(self) -> None:
+        """Discard the writes of a transaction from `client.transaction()`, and end it, unless it has ended."""
+        self._reject_if_managed("rollback", "raise an exception")
+        self._end(commits=False)
+
+    def _reject_if_managed(self, method: str, remedy: str) -> None:
+        if self._attempt.is_managed:
+            raise ConfigurationError(f"the function of a transaction cannot call {method}: {remedy} instead")
+
+    def _end(self, *, commits: bool) -> None:
+        attempt = self._attempt
+        if attempt.has_ended:
+            return
+        try:
+            if commits:
+                self._scheduler.check_all_awaited()
+                attempt.end()
+                self._run(attempt.commit())
+        finally:
+            attempt.end()
+            if attempt.holds_token and not attempt.is_managed:
+                self._run(attempt.release())
+
+    def __enter__(self) -> Self:
+        self._attempt.enter()
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        self._end(commits=kind is None)
 
 
 class TransactionDocumentCollection(Generic[DocumentT]):
     """A `DocumentCollection` within a transaction. A document gets its new `_rev` only at the commit."""
 
-    def __init__(self, handle: TransactionCollection, codec: DocumentCodec) -> None:
-        self._attempt = handle._attempt
-        self._collection = handle._collection
+    def __init__(
+        self, scheduler: CallScheduler, attempt: Attempt, collection: CollectionRef, codec: DocumentCodec
+    ) -> None:
+        self._attempt = attempt
+        self._collection = collection
         self._codec = codec
-        self._run = handle._run
-        self._run_statement = handle._run_statement
+        self._run = scheduler.run
+        scheduler.track_methods(self, _WRITES)
 
     @property
     def name(self) -> str:
@@ -120,16 +157,16 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
         """Create or replace the document of this key, whatever its own `_key` says."""
         data = self._codec.encode_body(document)
-        written = self._run(self._attempt.put(self._collection, key, data, revision_of(if_match), None))
+        written = self._run(self._attempt.put(self._collection, key, data, revision_of(if_match)))
         return PendingWrite(written)
 
     def put_many(self, documents: Documents) -> int:
         """Create or replace documents, and return their number."""
         count = 0
-        for item in items_of(documents, LOSSLESS):
+        for item in items_of(documents):
             data = self._codec.encode_item(item)
             if isinstance(item, tuple):
-                self._run(self._attempt.put(self._collection, data[0], data[1], None, None))
+                self._run(self._attempt.put(self._collection, data[0], data[1], None))
             else:
                 self._run(self._attempt.insert(self._collection, data, replaces=True))
             count += 1
@@ -151,7 +188,7 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     ) -> DocumentT:
         """Apply `UpdateOperators`, and return the new document."""
         flow = self._attempt.update(self._collection, self._codec, key, operators, revision_of(if_match), upsert)
-        updated: DocumentT = self._run_statement(flow)
+        updated: DocumentT = self._run(flow, is_statement=True)
         return updated
 
     def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
@@ -238,7 +275,8 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         return self._run_by_filter(lambda documents: documents.delete_where(filter), writes=True)
 
     def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
-        return self._run_statement(self._attempt.by_filter(self._collection, self._codec, operation, writes=writes))
+        flow = self._attempt.by_filter(self._collection, self._codec, operation, writes=writes)
+        return self._run(flow, is_statement=True)
 
 
 def _refuse_search(_: DocumentQueries) -> NoReturn:

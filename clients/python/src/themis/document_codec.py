@@ -1,10 +1,9 @@
-"""Converts between the values of a `connect` handle and stored documents."""
+"""Converts between the values of a collection handle and stored documents."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from datetime import time, timedelta
 from typing import Any, Final, get_origin
 
 import msgspec
@@ -13,27 +12,20 @@ from themis.core import Core
 from themis.declared_fields import declared_fields
 from themis.documents import stored_fields
 from themis.errors import ConfigurationError
-from themis.exact_float import parse_float
 from themis.field_aliases import FieldTranslator
 from themis.field_codec import codec_of
-from themis.formats import LOSSLESS, warn_caller
 from themis.json_codec import encode_document
 from themis.model_patch import ModelPatch
-from themis.precise_times import with_nanoseconds
 from themis.pydantic_models import changed_fields, is_model, partial_members
-from themis.query_result import Rows
-from themis.standard_types import RealDateTypes
+from themis.query_result import Rows, emit_warnings
 from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 
-__all__ = ["DocumentCodec"]
+__all__ = ["UNTYPED_CODEC", "DocumentCodec"]
 
 _UPDATE_OPERATOR: Final = re.compile(
     r"\$(set|unset|inc|mul|min|max|push|pull|pullAll|pop|rename|currentDate|add_?to_?set|set_?on_?insert)",
     re.IGNORECASE,
 )
-_DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
-_FINE_FRACTION: Final = b".0000000"
-_LONG_NUMBER: Final = b"0" * 16
 
 
 class _Partial(dict[str, Any]):
@@ -50,7 +42,7 @@ class DocumentCodec:
 
     def __init__(self, kind: Any, collection: str = "") -> None:
         self.kind = kind
-        self.fields = FieldTranslator(Any if kind is None else kind, is_strict=True)
+        self.fields = FieldTranslator(Any if kind is None else kind)
         self._collection = collection
         self._decoder = None if kind is None else decoder_of(kind)
 
@@ -65,7 +57,7 @@ class DocumentCodec:
         row.pop("_id", None)
         if self._decoder is None:
             return row
-        return _with_all_digits(self._decoder.convert(row, self._collection), row)
+        return self._decoder.convert(row, self._collection)
 
     def decode_entity(self, document: dict[str, Any] | None, key: str, version: int | None) -> Any:
         """Decode a document as it is stored; None stays None."""
@@ -75,12 +67,11 @@ class DocumentCodec:
 
     def decode_row(self, row: Any) -> Any:
         """Decode any row of a query."""
-        return row if self._decoder is None else _with_all_digits(self._decoder.convert_row(row), row)
+        return row if self._decoder is None else self._decoder.convert_row(row)
 
     def decode_rows(self, rows: Rows) -> Rows:
         """Decode the result of a query in place, and issue its warnings."""
-        for warning in rows.warnings:
-            warn_caller(warning)
+        emit_warnings(rows.warnings)
         if self._decoder is not None:
             rows[:] = map(self.decode_row, rows)
         return rows
@@ -93,7 +84,7 @@ class DocumentCodec:
             if self._is_foreign(document):
                 document = _members(document, only_set=False)
             else:
-                return msgspec.Raw(encode_document(document, formats=LOSSLESS))
+                return msgspec.Raw(encode_document(document))
         for name in document:
             if name.__class__ is str and name[:1] == "$" and _UPDATE_OPERATOR.fullmatch(name):
                 raise _operator_error(name)
@@ -101,7 +92,7 @@ class DocumentCodec:
 
     def encode_body(self, document: Any) -> msgspec.Raw:
         """Encode a document that is stored under a given key, whatever its own is."""
-        return msgspec.Raw(stored_fields(encode_document(self.encode(document), formats=LOSSLESS)))
+        return msgspec.Raw(stored_fields(encode_document(self.encode(document))))
 
     def encode_item(self, item: Any) -> Any:
         """Prepare an item of `put_many`: a document, or a key and a document."""
@@ -140,6 +131,9 @@ class DocumentCodec:
         )
 
 
+UNTYPED_CODEC: Final = DocumentCodec(None)
+
+
 def _members(record: Any, *, only_set: bool) -> dict[str, Any]:
     """The unencoded values of a record by field name. With `only_set`, nested models are partial too."""
     if not is_model(record):
@@ -165,33 +159,3 @@ def _operator_error(name: str) -> ConfigurationError:
     return ConfigurationError(
         f"{name!r:.80} would be stored as an attribute: for operators call update, such as update(key, set={{...}})"
     )
-
-
-def _with_all_digits(decoded: Any, stored: Any) -> Any:
-    shape = msgspec.json.encode(stored).translate(_DIGITS)
-    return _restore(decoded, stored) if _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"") else decoded
-
-
-def _restore(value: Any, stored: Any) -> Any:
-    """Give a decoded value the digits that Python's types have rounded, so that writing it back changes nothing."""
-    kind = value.__class__
-    if kind is float and stored.__class__ in (int, msgspec.Raw):
-        exact = parse_float(f"{stored}.0" if stored.__class__ is int else bytes(stored).decode())
-        return exact if exact == value else value
-    if kind in (RealDateTypes.DATETIME, time, timedelta):
-        return with_nanoseconds(value, stored)
-    if kind in (list, tuple) and stored.__class__ is list and len(value) == len(stored):
-        return value.__class__(map(_restore, value, stored))
-    if stored.__class__ is not dict:
-        return value
-    if kind is dict:
-        return {name: _restore(member, stored.get(str(name))) for name, member in value.items()}
-    assign = msgspec.structs.force_setattr if hasattr(kind, "__struct_fields__") else object.__setattr__
-    for field in declared_fields(kind):
-        if field.stored_name in stored and field.name in getattr(kind, "model_fields", (field.name,)):
-            member = getattr(value, field.name, None)
-            if (restored := _restore(member, stored[field.stored_name])) is not member:
-                assign(value, field.name, restored)
-    if is_model(value) and value.model_extra:
-        value.model_extra.update(_restore(value.model_extra, stored))
-    return value

@@ -1,17 +1,19 @@
-"""A collection of a `Database`."""
+"""The handle to a collection."""
 
 # pyright: reportPrivateUsage=false
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
-from typing import Any, Generic, Unpack, overload
+from typing import Any, Generic, TypeVar, Unpack, overload
 
 from themis import batch, entities, patches
+from themis._generated.methods import OperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
+from themis.arguments import read_options
 from themis.arrays import Array
+from themis.bulk_writes import items_of, put_all
 from themis.call_options import (
     UNCONDITIONAL,
     Condition,
@@ -29,27 +31,29 @@ from themis.call_options import (
     receipt_of,
     revision_of,
 )
+from themis.calls import timeout_of
 from themis.changes import ChangeFeed, ChangeReader
-from themis.client import ThemisClient
-from themis.collection import items_of
+from themis.collection_model import ModelDetector
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.filters import Projection, SortOrder
-from themis.formats import LOSSLESS
+from themis.flow import Flow
 from themis.json_codec import Document
-from themis.keys import EntityKey
+from themis.keys import CollectionKeys, EntityKey
 from themis.options import Consistency, IdempotencyKey
 from themis.page import Page
-from themis.points import Points, Tags
+from themis.points import Points, Tags, append
 from themis.provisioning import ensure_collection, has_expressions
 from themis.put_many import Documents
 from themis.row_stream import RowStream
 from themis.search import SearchResult, SearchSettings, search_documents
 
 __all__ = ["DocumentCollection"]
+
+_T = TypeVar("_T")
 
 
 class DocumentCollection(Generic[DocumentT]):
@@ -60,17 +64,18 @@ class DocumentCollection(Generic[DocumentT]):
     PreconditionFailed if the document has changed.
     """
 
-    def __init__(self, client: ThemisClient, name: str, kind: type[Any] | None) -> None:
-        self._handle = client.collection(name)
+    def __init__(self, client: OperationMethods, name: str, kind: type[Any] | None) -> None:
+        self._client = client
+        self._name = name
+        self._model = ModelDetector(client._core, name)
         self._codec = DocumentCodec(kind, name)
         self._core = self._codec.reading(client._core)
         self._run = client._run
-        self._run_by_key = self._handle._run
 
     @property
     def name(self) -> str:
         """The collection's name."""
-        return self._handle.name
+        return self._name
 
     def get(self, key: EntityKey, **options: Unpack[ReadSettings]) -> DocumentT | None:
         """Return a document, or None if there is none."""
@@ -128,9 +133,8 @@ class DocumentCollection(Generic[DocumentT]):
         Raises:
             PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        items = (self._codec.encode_item(item) for item in items_of(documents, LOSSLESS))
-        result = self._handle.put_many(items, timeout=timeout)
-        return result.written
+        items = (self._codec.encode_item(item) for item in items_of(documents))
+        return put_all(self._run, self._core, self._name, self._model, items, timeout)
 
     def patch(
         self,
@@ -182,8 +186,9 @@ class DocumentCollection(Generic[DocumentT]):
         timeout: float | None = None,
     ) -> bool:
         """Delete a document, and return whether it existed."""
-        result = self._handle.delete(
-            key, if_match=revision_of(if_match), idempotency_key=idempotency_key, timeout=timeout
+        revision = revision_of(if_match)
+        result = self._run_by_key(
+            lambda keys: entities.delete(self._core, keys.reference(key), revision, idempotency_key, timeout), key
         )
         return result is not None
 
@@ -192,7 +197,10 @@ class DocumentCollection(Generic[DocumentT]):
     ) -> int:
         """Delete documents by key, and return how many existed. This is not atomic. Raises BatchError."""
         entries = [(key, None) for key in key_list(keys, "delete_where")]
-        result = self._handle.batch_delete(entries, idempotency_key=idempotency_key, timeout=timeout)
+        result = self._run_by_key(
+            lambda within: batch.batch_delete(self._core, within, entries, idempotency_key, timeout),
+            entries[0][0] if entries else None,
+        )
         result.raise_for_errors()
         return len(result.ok)
 
@@ -282,7 +290,12 @@ class DocumentCollection(Generic[DocumentT]):
 
     def count(self, filter: Filter | None = None, **options: Unpack[ReadSettings]) -> int:
         """Return the number of matching documents."""
-        return self._handle.count(self._codec.fields.filter(filter), **options)
+        if filter is not None:
+            return self._run(self._queries(**options).count(filter))
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            found = self._client.count_collection(self._name, **options)
+            return found.count
+        return 0
 
     def iterate(
         self, filter: Filter | None = None, *, sort: SortOrder | None = None, **options: Unpack[ReadSettings]
@@ -327,12 +340,10 @@ class DocumentCollection(Generic[DocumentT]):
         ]
         settings = self._with_stored_names(options, "stored")
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return self._handle.create_index(names, wait=True, **settings)
-        has_edges = "_from" in names or "_to" in names
-        self._run(
-            ensure_collection(self._core, self.name, "graph" if has_edges else "document", options.get("timeout"))
-        )
-        return self._handle.create_index(names, wait=True, **settings)
+            return self._client.create_index(self._name, names, wait=True, **settings)
+        model = self._core.options.model or ("graph" if "_from" in names or "_to" in names else "document")
+        self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
+        return self._client.create_index(self._name, names, wait=True, **settings)
 
     def search(self, query: str = "", **options: Unpack[SearchSettings]) -> SearchResult[DocumentT]:
         """Return a page of the best matches for what a user typed, with their total, facets and highlights.
@@ -342,7 +353,7 @@ class DocumentCollection(Generic[DocumentT]):
         Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
         """
         documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
-        return self._run(search_documents(documents, self._codec, query, options))
+        return self._run(search_documents(documents, query, options))
 
     def vector_search(
         self,
@@ -353,13 +364,14 @@ class DocumentCollection(Generic[DocumentT]):
     ) -> list[DocumentMatch[DocumentT]]:
         """Return the matching documents nearest to a vector."""
         settings = self._with_stored_names(options, "attribute", "text_attribute", "text_attributes")
+        stored_filter = self._codec.fields.filter(filter)
         matches: list[VectorMatch] = []
         with suppress(CollectionNotFound, NamespaceNotFound):
-            matches = self._handle.vector_search(embedding, top_k, self._codec.fields.filter(filter), **settings)
+            matches = self._client.vector_search(embedding, top_k, stored_filter, collection=self._name, **settings)
         scores = {match.key or match.uuid: match.score for match in matches}
         # The search leaves out the vectors. A document may have stopped matching since then.
         documents = self._queries(timeout=options.get("timeout"), consistency="strong")
-        found = self._run(documents.find_by_keys(list(scores), self._codec.fields.filter(filter)))
+        found = self._run(documents.find_by_keys(list(scores), stored_filter))
         return [
             DocumentMatch(key, score, self._codec.decode(found[key])) for key, score in scores.items() if key in found
         ]
@@ -369,13 +381,15 @@ class DocumentCollection(Generic[DocumentT]):
     ) -> list[str]:
         """Follow this collection's edges from a vertex such as `airports/JFK`. Returns vertex IDs, nearest first."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return self._handle.graph_traverse(start, max_depth, ids=True, **options)
+            return self._client.graph_traverse(start, max_depth, self._name, ids=True, **options)
         return []
 
     def graph_paths(self, start: str, target: str, **options: Unpack[PathSettings]) -> list[DocumentPath]:
         """Return the shortest path between two vertices along this collection's edges, or the `k` shortest."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            paths = self._handle.graph_paths(start, target, **self._with_stored_names(options, "weight"))
+            paths = self._client.graph_paths(
+                start, target, edge_type=self._name, **self._with_stored_names(options, "weight")
+            )
             return [
                 DocumentPath(path.node_ids or path.nodes, path.edge_ids or path.edges, path.weight) for path in paths
             ]
@@ -385,12 +399,12 @@ class DocumentCollection(Generic[DocumentT]):
         self, points: Points, *, tags: Tags = None, unit: TimeUnit | None = None, timeout: float | None = None
     ) -> int:
         """Append rows such as `[{"time": now, "usage": 12.5}]`, or columns, to time series. Returns their number."""
-        return self._handle.append_points(points, tags=tags, unit=unit, timeout=timeout)
+        return self._run(append(self._core, self._name, points, tags, unit, None, timeout))
 
     def query_points(self, **options: Unpack[PointSettings]) -> list[SeriesFound]:
         """Return the points of the series that match `tags`: raw, or `aggregates` for each window of `every`."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return self._handle.query_points(**options)
+            return self._client.query_points(self._name, **options)
         return []
 
     def _queries(
@@ -401,7 +415,18 @@ class DocumentCollection(Generic[DocumentT]):
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
     ) -> DocumentQueries:
-        return replace(self._handle._queries(timeout, consistency, max_lag_ms, idempotency_key=key), kind=self._codec)
+        """Return the operations by filter, with the options of one call."""
+        core = self._client._core
+        if (timeout, consistency, max_lag_ms) != (None, None, None):
+            core = core.with_options(
+                timeout_s=timeout_of(core, timeout),
+                has_default_timeout=core.options.has_default_timeout and timeout is None,
+                read=read_options(core, consistency, max_lag_ms),
+            )
+        return DocumentQueries(core, core.options.namespace, self._name, self._codec, key)
+
+    def _run_by_key(self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None, *, edges: bool = False) -> _T:
+        return self._run(self._model.call(call, key, edges=edges))
 
     def _decode(self, entity: entities.Entity[Any]) -> DocumentT:
         document: DocumentT = self._codec.decode_entity(entity.doc, entity.key, entity.version)
@@ -411,4 +436,4 @@ class DocumentCollection(Generic[DocumentT]):
         return {name: self._codec.fields.paths(value) if name in paths else value for name, value in options.items()}
 
     def __repr__(self) -> str:
-        return f"<DocumentCollection {self.name!r} namespace={self._handle.namespace!r}>"
+        return f"<DocumentCollection {self.name!r} namespace={self._core.options.namespace!r}>"

@@ -11,23 +11,20 @@ import msgspec
 from themis._generated.operations import Operation
 from themis.calls import key_header, read_level
 from themis.core import OPERATION, Call, Core
-from themis.document_codec import DocumentCodec
+from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_readers import DocumentReader, ResumingReader
 from themis.edges import is_edge
 from themis.entities import IfMatch, versions_of
-from themis.errors import ApiError, ConfigurationError, EncodingError, EntityNotFound
-from themis.field_aliases import stored_request
+from themis.errors import ConfigurationError, EncodingError, EntityNotFound
 from themis.filters import (
-    ArrayMatching,
+    ELEMENTS,
     Projection,
     SortOrder,
-    matching_to_send,
     projection_members,
     sort_paths,
     with_patterns,
 )
 from themis.flow import Flow
-from themis.formats import warn_caller
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, PrimaryKeyValue, resolve_address
 from themis.named_errors import with_name
@@ -35,10 +32,11 @@ from themis.options import IdempotencyKey
 from themis.page import Page
 from themis.pydantic_models import dump_model, is_model, partial_members
 from themis.queries import CursorReader, Sender
+from themis.query_result import emit_warnings
 from themis.range_filters import check_ranges
-from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
+from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
-__all__ = ["DocumentQueries", "FieldPaths", "Filter", "ServerTooOld", "UpdateOperators"]
+__all__ = ["DocumentQueries", "FieldPaths", "Filter", "UpdateOperators"]
 
 Filter: TypeAlias = Mapping[str, Any]
 """Conditions by dotted path, such as `{"age": {"$gte": 18}}`."""
@@ -76,10 +74,6 @@ class UpdateOperators(TypedDict, total=False):
     set_on_insert: Document | None
 
 
-class ServerTooOld(ConfigurationError):
-    """The node does not have the operation."""
-
-
 @dataclass(frozen=True, slots=True)
 class DocumentQueries:
     """The operations on one collection.
@@ -88,7 +82,7 @@ class DocumentQueries:
         core: The client, with the timeout and the read consistency of the call.
         namespace: The collection's namespace.
         collection: Its name.
-        kind: The type to decode documents as, or the codec of a `connect` handle.
+        codec: Translates the requests and decodes the documents.
         idempotency_key: The key of a write.
         send: Replaces the plain request, for example by a statement of a transaction.
         in_transaction: Whether writes are only buffered, so that their requests can be repeated.
@@ -97,16 +91,10 @@ class DocumentQueries:
     core: Core
     namespace: str
     collection: str
-    kind: type[Any] | DocumentCodec | None = None
+    codec: DocumentCodec = UNTYPED_CODEC
     idempotency_key: IdempotencyKey = False
     send: Sender | None = None
     in_transaction: bool = False
-
-    def matching(self, array_matching: ArrayMatching | None) -> DocumentQueries:
-        """The same operations with a call's choice in place of the client's."""
-        if array_matching is None:
-            return self
-        return replace(self, core=self.core.with_options(array_matching=array_matching))
 
     def find(
         self,
@@ -123,10 +111,8 @@ class DocumentQueries:
     def _find(
         self, op: str, sort: SortOrder | None, fields: Projection | None, skip: int, **members: Any
     ) -> Flow[Page[Any]]:
-        kind = self.kind
-        if fields is not None:  # a part of a document is not of its type
-            kind = DocumentCodec(None) if isinstance(kind, DocumentCodec) else None
-        return self._read(op, kind, sort=sort_paths(sort), skip=skip or None, **projection_members(fields), **members)
+        codec = self.codec if fields is None else UNTYPED_CODEC  # a part of a document is not of its type
+        return self._read(op, codec, sort=sort_paths(sort), skip=skip or None, **projection_members(fields), **members)
 
     def find_one(
         self, filter: Filter | None, sort: SortOrder | None, fields: Projection | None, skip: int = 0
@@ -139,7 +125,10 @@ class DocumentQueries:
         """Those of the documents that match a filter, by key. They are not decoded yet."""
         if not keys:
             return {}
-        untyped, by_key = replace(self, core=self._core_for(self.kind), kind=None), {"_key": {"$in": keys}}
+        untyped, by_key = (
+            replace(self, core=self.codec.reading(self.core), codec=UNTYPED_CODEC),
+            {"_key": {"$in": keys}},
+        )
         rows = yield from untyped._read(
             "find", None, filter={"$and": [by_key, stored_filter]} if stored_filter else by_key
         )
@@ -148,7 +137,7 @@ class DocumentQueries:
     def reader(self, filter: Filter | None, sort: SortOrder | None) -> CursorReader:
         """A cursor over the matching documents, which are not decoded yet."""
         call = self.read_call(_READ, op="find", filter=filter, sort=sort_paths(sort))
-        core = self._core_for(self.kind)
+        core = self.codec.reading(self.core)
         if self.send is not None or core.options.read.consistency == "snapshot":  # a rerun would read another state
             return DocumentReader(core, call, self.send)
         return ResumingReader(core, call, is_sorted=bool(sort))
@@ -171,17 +160,15 @@ class DocumentQueries:
         members = {"upsert": True, "model": where.urn.model} if upsert else {"if_match": next(iter(versions), None)}
         try:
             return (
-                yield from self._write("update", self.kind, key=where.key, changes=self._changes(operators), **members)
+                yield from self._write("update", self.codec, key=where.key, changes=self._changes(operators), **members)
             )[0]
         except EntityNotFound as error:
             raise with_name(error, where) from None
 
     def creates_edge(self, operators: UpdateOperators) -> bool:
-        """Whether an upsert of a `connect` handle would create an edge."""
-        if not isinstance(self.kind, DocumentCodec):
-            return False
+        """Whether an upsert would create an edge."""
         changes = self._changes(operators)
-        return is_edge(self.kind.fields.paths({**changes.get("set", {}), **changes.get("set_on_insert", {})}))
+        return is_edge(self.codec.fields.paths({**changes.get("set", {}), **changes.get("set_on_insert", {})}))
 
     def update_where(self, filter: Filter, operators: UpdateOperators) -> Flow[int]:
         """Change the matching documents, and return their number."""
@@ -199,14 +186,14 @@ class DocumentQueries:
         if "unset" in changes:
             changes["unset"] = _list(changes["unset"])
         for name in ("set", "set_on_insert"):
-            if name in changes and isinstance(self.kind, DocumentCodec):
-                changes[name] = self.kind.assignments(changes[name], only_set=name == "set")
+            if name in changes:
+                changes[name] = self.codec.assignments(changes[name], only_set=name == "set")
             if name in changes and not isinstance(model := changes[name], Mapping):
-                changes[name] = _fields_of(self.core, model, only_set=name == "set")
+                changes[name] = _fields_of(model, only_set=name == "set")
         return changes
 
-    def _read(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
-        return self._fetch(op, self.read_call(_READ, op=op, **members), kind)
+    def _read(self, op: str, codec: DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
+        return self._fetch(op, self.read_call(_READ, op=op, **members), codec)
 
     def read_call(self, operation: Operation, **members: Any) -> Call:
         """The request of a read whose body names the collection, at this consistency."""
@@ -216,7 +203,7 @@ class DocumentQueries:
         call = self._call(operation, headers, consistency=consistency, max_lag_ms=max_lag_ms, **members)
         return msgspec.structs.replace(call, any_replica=read.any_replica and consistency != "strong")
 
-    def _write(self, op: str, kind: type[Any] | DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
+    def _write(self, op: str, codec: DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
         headers = key_header(self.core, self.idempotency_key)
         call = self._call(_WRITE, headers, op=op, **members)
         return self._fetch(
@@ -227,72 +214,51 @@ class DocumentQueries:
                 is_long_running=op != "update",
                 outlasts_timeout=op != "update" and self.core.options.has_default_timeout and not self.in_transaction,
             ),
-            kind,
+            codec,
         )
 
     def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
         options = self.core.options
         body: dict[str, Any] = {"namespace": self.namespace, "collection": self.collection}
-        if not isinstance(self.kind, DocumentCodec):
-            members = stored_request(self.kind, members, writes=operation is _WRITE)
-        elif self.kind.kind is not None:
-            members = self.kind.fields.request(members)
+        if self.codec.kind is not None:
+            members = self.codec.fields.request(members)
         body |= {name: value for name, value in members.items() if value is not None}
-        check_ranges(options.formats, body.get("filter"), body.get("changes", {}) if operation is _WRITE else None)
-        where, pull = self._encode_conditions(body, "filter"), self._encode_conditions(body.get("changes", {}), "pull")
-        if (
-            matching := matching_to_send(options.array_matching, where or (b"{}" if "sort" in body else None), pull)
-        ) is not None:
-            body["array_matching"] = matching
+        changes = body.get("changes", {})
+        check_ranges(body.get("filter"), changes)
+        if "filter" in body:
+            body["filter"] = with_patterns(body["filter"])
+        if "pull" in changes:
+            changes["pull"] = with_patterns(changes["pull"])
+        if "filter" in body or "sort" in body or "pull" in changes:
+            body["array_matching"] = ELEMENTS
         return Call(
             operation,
             operation.path,
             options.timeout_s,
             {"Content-Type": "application/json", **headers},
-            encode_document(body, "an argument", formats=options.formats),
+            encode_document(body, "an argument"),
             is_long_running=True,
             namespace=self.namespace,
         )
 
-    def _encode_conditions(self, members: dict[str, Any], name: str) -> bytes | None:
-        """Replace a member that may have patterns with its JSON, and return that."""
-        if name not in members:
-            return None
-        json = encode_document(with_patterns(members[name]), "an argument", formats=self.core.options.formats)
-        members[name] = msgspec.Raw(json)
-        return json
-
-    def _core_for(self, kind: type[Any] | DocumentCodec | None) -> Core:
-        if isinstance(kind, DocumentCodec):
-            return kind.reading(self.core)
-        return self.core if kind is None else self.core.with_raw_numbers()
-
-    def _fetch(self, op: str, call: Call, kind: type[Any] | DocumentCodec | None) -> Flow[Page[Any]]:
-        reader = DocumentReader(self._core_for(kind), call, self.send)
-        try:
-            rows = yield from reader.fetch_all()
-        except ApiError as error:
-            if error.code == "route_not_found":
-                raise ServerTooOld(f"{op} needs ThemisDB 0.5 or later: upgrade every node") from error
-            raise
-        for warning in rows.warnings:
-            warn_caller(warning)
-        if kind is None:
+    def _fetch(self, op: str, call: Call, codec: DocumentCodec | None) -> Flow[Page[Any]]:
+        reader = DocumentReader(self.core if codec is None else codec.reading(self.core), call, self.send)
+        rows = yield from reader.fetch_all()
+        emit_warnings(rows.warnings)
+        if codec is None:
             return Page(rows, reader.next_cursor)
         try:
-            if isinstance(kind, DocumentCodec):
-                return Page(map(kind.decode, rows), reader.next_cursor)
-            return Page([decoder_of(kind).convert(row, self.collection) for row in rows], reader.next_cursor)
+            return Page(map(codec.decode, rows), reader.next_cursor)
         except EncodingError as error:
             if op == "update" and not self.in_transaction:
                 raise EncodingError(f"the update was applied, but {error}") from error
             raise
 
 
-def _fields_of(core: Core, model: Document, *, only_set: bool) -> dict[str, Any]:
+def _fields_of(model: Document, *, only_set: bool) -> dict[str, Any]:
     """The values of a typed document, without system attributes; with `only_set`, by path those that were set."""
     is_partial = only_set and is_model(model)
-    encoded = encode_document(dump_model(model, only_set=True) if is_partial else model, formats=core.options.formats)
+    encoded = encode_document(dump_model(model, only_set=True) if is_partial else model)
     members = {
         name: value for name, value in decode_document(encoded, msgspec.Raw).items() if name not in SYSTEM_ATTRIBUTES
     }

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 __all__ = ["DocumentT", "RowT"]
 
 if TYPE_CHECKING:
-    # The default keeps a bare `CollectionHandle` valid. Type checkers bundle this module, so it is no dependency.
+    # The default keeps a bare `DocumentCollection` valid. Type checkers bundle this module, so it is no dependency.
     from typing_extensions import TypeVar
 
     DocumentT = TypeVar("DocumentT", default=dict[str, Any])

@@ -15,14 +15,12 @@ from uuid import UUID
 import msgspec
 
 from themis.errors import ConfigurationError
-from themis.fetched_keys import fetched_key
-from themis.formats import ValueFormats
 from themis.json_codec import Document, encode_document
-from themis.keys import Address, CollectionKeys, EntityKey, keys_in
+from themis.keys import Address, CollectionKeys, keys_in
 from themis.names import Key
 from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
-__all__ = ["encode_for", "has_only_revision", "split_address", "split_key", "stored_fields", "strip_system_attributes"]
+__all__ = ["encode_for", "has_only_revision", "split_address", "split_key", "stored_fields"]
 
 _SYSTEM_NAME: Final = re.compile(rb'"_(?:key|id|rev)"')
 # Concrete types come first: the check of an abstract class is ten times slower.
@@ -32,13 +30,13 @@ _KEY_TYPES: Final = (str, UUID)
 _raw_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
-def split_address(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Address | None, Document]:
+def split_address(document: Document, keys: CollectionKeys) -> tuple[Address | None, Document]:
     """Like `split_key`, with the key's address."""
-    key, rest = split_key(document, keys, formats)
+    key, rest = split_key(document, keys)
     return None if key is None else keys.locate(key), rest
 
 
-def split_key(document: Document, keys: CollectionKeys, formats: ValueFormats) -> tuple[Key | None, Document]:
+def split_key(document: Document, keys: CollectionKeys) -> tuple[Key | None, Document]:
     """Return the key in a document's system attributes (None if absent), and the document without them.
 
     Raises ConfigurationError or InvalidUrn if the key is invalid or belongs to another collection.
@@ -49,7 +47,7 @@ def split_key(document: Document, keys: CollectionKeys, formats: ValueFormats) -
         members = rest = document
     else:
         # Only the JSON of a typed document gives its attribute names. Raw values keep their encoding.
-        rest = msgspec.Raw(encode_document(document, formats=formats))
+        rest = msgspec.Raw(encode_document(document))
         members = _raw_members(rest)
     if "_key" not in members and "_id" not in members and "_rev" not in members:
         return None, rest
@@ -71,33 +69,24 @@ def split_key(document: Document, keys: CollectionKeys, formats: ValueFormats) -
     return own, rest
 
 
-def strip_system_attributes(
-    document: Document, key: EntityKey | Address, keys: CollectionKeys, formats: ValueFormats
-) -> Document:
-    """Strip the system attributes of a document to be written under `key`. Raises ConfigurationError on a conflict."""
-    if _is_typed(document):
-        return msgspec.Raw(stored_fields(encode_document(document, formats=formats)))
-    own, rest = split_key(document, keys, formats)
-    if own is not None:
-        _check_same_key(own, keys.parse(keys.row_address(key)))
-    return rest
-
-
-def encode_for(document: Document, where: Address, formats: ValueFormats) -> bytes:
+def encode_for(document: Document, where: Address) -> bytes:
     """Encode a document that may have been read from `where`, without the system attributes that it got there.
 
     A mapping with any other `_key` is sent as it is, and rejected by the server.
     """
-    encoded = encode_document(document, formats=formats)
+    encoded = encode_document(document)
     if isinstance(document, msgspec.Raw) or not isinstance(document, _MAPPING):
         if not _SYSTEM_NAME.search(encoded):
             return encoded
-    elif document.get("_key") != where.key and not has_only_revision(document) and fetched_key(document) is None:
+    elif document.get("_key") != where.key and not has_only_revision(document):
         return encoded
-    if _is_typed(document):
+    if not isinstance(document, _UNTYPED):
         return stored_fields(encoded)
     keys = keys_in(where.urn.model, where.urn.namespace, where.urn.collection)
-    return encode_document(strip_system_attributes(msgspec.Raw(encoded), where, keys, formats))
+    own, rest = split_key(msgspec.Raw(encoded), keys)
+    if own is not None:
+        _check_same_key(own, keys.parse(where))
+    return encode_document(rest)
 
 
 def stored_fields(encoded: bytes) -> bytes:
@@ -112,11 +101,6 @@ def has_only_revision(document: Mapping[str, Any]) -> bool:
     """Whether a mapping looks like a TypedDict without a key, whose `_rev` a read has filled."""
     rev = document.get("_rev")
     return isinstance(rev, str) and rev.isdigit() and document.keys().isdisjoint(("_key", "_id"))
-
-
-def _is_typed(document: Document) -> bool:
-    """Whether a document is an object of the application. A TypedDict can be told only by its fetched key."""
-    return not isinstance(document, _UNTYPED) or fetched_key(document) is not None
 
 
 def _check_same_key(own: Key, key: Key) -> None:

@@ -1,4 +1,4 @@
-"""Recognizes edges, so that their first write through `connect` creates a collection of the model `graph`."""
+"""Recognizes edges, so that their first write creates a collection of the model `graph`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.formats import LOSSLESS
 from themis.json_codec import encode_document
 from themis.keys import is_urn
 from themis.urn import Urn
@@ -20,7 +19,7 @@ _ENDS: Final = ("_from", "_to")
 def is_edge(document: Any) -> bool:
     """Whether `_from` and `_to` name documents, and not the sender and recipient of a message, for example."""
     if not issubclass(document.__class__, dict | Mapping):
-        encoded = document if isinstance(document, bytes) else encode_document(document, formats=LOSSLESS)
+        encoded = document if isinstance(document, bytes) else encode_document(document)
         if b'"_from"' not in encoded:
             return False
         try:

@@ -18,12 +18,10 @@ from themis.document_type import DocumentT
 from themis.documents import encode_for, has_only_revision, split_address
 from themis.errors import (
     ConfigurationError,
-    DuplicateKey,
     EntityNotFound,
     PreconditionFailed,
     SchemaViolation,
 )
-from themis.fetched_keys import fetched_key, is_changed_copy
 from themis.flow import Flow
 from themis.json_codec import Document, FloatHook, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
@@ -149,7 +147,6 @@ def get_entity(
     read: ReadOptions,
     if_none_match: VersionMatch | None,
     timeout_s: float | None,
-    kind: type[Any] | None = None,
 ) -> Flow[Entity[Any] | NotModified | None]:
     """The document with its version, NOT_MODIFIED, or None."""
     if not isinstance(where, Address):
@@ -169,7 +166,7 @@ def get_entity(
     return Entity(
         urn,
         _version(reply),
-        _decoded(core, reply, where, kind),
+        _document(reply, core.float_hook),
         response.headers.get("themis-role"),
         int(lag) if lag.isascii() and lag.isdigit() else None,
         response.headers.get("themis-node"),
@@ -195,7 +192,7 @@ def exists(core: Core, where: EntityRef, read: ReadOptions, timeout_s: float | N
     reply = yield from perform(core, _read_call(core, _HEAD.operation_id, urn, read, {}, timeout_s))
     if reply.response.status != 404:
         return True
-    # Older releases send no error code for HEAD.
+    # A response to HEAD has its code only in a header, which a proxy may drop.
     if reply.problem_code() not in ("", *_ABSENT_CODES):
         raise reply.error()
     return False
@@ -221,7 +218,7 @@ def put(
         if if_none_match != "*":
             raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
         headers["If-None-Match"] = "*"
-    body = encode_for(data, where, core.options.formats)
+    body = encode_for(data, where)
     call = _write_call(core, "putEntity", urn, headers, body, idempotency_key, timeout_s)
     if where.name:
         call = msgspec.structs.replace(call, target=f"{call.target}?name={quote(where.name, safe='')}")
@@ -241,28 +238,16 @@ def insert(
     """Create an entity under a new UUID, derived from the caller's idempotency key if there is one.
 
     If the collection has a primary key, the server reports the key to use instead. A typed document's own
-    `_key` comes first, and with `by_handle` also a mapping's. A fetched object that was changed is stored as a copy.
+    `_key` comes first, and with `by_handle` also a mapping's.
     """
-    is_fetched, is_copy = fetched_key(data) is not None, is_changed_copy(data, keys.prefix)
-    if by_handle or is_fetched or not isinstance(data, Mapping) or has_only_revision(data):
-        where, data = split_address(data, keys, core.options.formats)
+    if by_handle or not isinstance(data, Mapping) or has_only_revision(data):
+        where, data = split_address(data, keys)
         if where is not None:
-            try:
-                return (yield from create(core, where, data, idempotency_key, timeout_s))
-            except DuplicateKey:
-                if not is_copy:
-                    raise
-            except SchemaViolation:  # the copy of a row has another primary key
-                if not is_fetched:
-                    raise
-            # The failed request has used up the caller's idempotency key.
-            idempotency_key = idempotency_key and uuid5(NAMESPACE_OID, str(idempotency_key))
+            return (yield from create(core, where, data, idempotency_key, timeout_s))
     uuid = uuid5(NAMESPACE_OID, str(idempotency_key)) if idempotency_key else uuid4()
     urn = keys.address(uuid).urn
     headers = {"Content-Type": _JSON, "If-None-Match": "*"}
-    call = _write_call(
-        core, "putEntity", urn, headers, encode_document(data, formats=core.options.formats), idempotency_key, timeout_s
-    )
+    call = _write_call(core, "putEntity", urn, headers, encode_document(data), idempotency_key, timeout_s)
     try:
         # The UUID is private to this call, so a retry is safe even without an idempotency key.
         reply = yield from perform(core, msgspec.structs.replace(call, repeatable=True))
@@ -303,7 +288,7 @@ def patch(
     headers = {"Content-Type": _MERGE_PATCH}
     if if_match is not None:
         headers["If-Match"] = format_etags(if_match, "if_match")
-    body = encode_for(changes, where, core.options.formats)
+    body = encode_for(changes, where)
     call = _write_call(core, "patchEntity", urn, headers, body, idempotency_key, timeout_s)
     try:
         reply = yield from perform(core, call)
@@ -425,9 +410,7 @@ def _decoded(core: Core, reply: Reply, where: Address, kind: type[_T] | None) ->
     if kind is None:
         return _document(reply, core.float_hook)
     key, version = _name(reply) or where.key, _version_if_any(reply)
-    document: _T = decoder_of(kind).decode_entity(
-        reply.response.body, where.label, where.urn.prefix.text, key, version, core.options.fill_keys
-    )
+    document: _T = decoder_of(kind).decode_entity(reply.response.body, where.label, key, version)
     return document
 
 

@@ -14,11 +14,10 @@ import msgspec
 
 from themis.errors import ConfigurationError
 from themis.field_codec import UNTYPED, FieldCodec, codec_of
-from themis.pydantic_models import is_model
-from themis.range_filters import RANGE_OPERATORS, report_unordered
+from themis.range_filters import RANGE_OPERATORS
 from themis.standard_types import RealDateTypes
 
-__all__ = ["FieldTranslator", "stored_patch", "stored_request"]
+__all__ = ["FieldTranslator"]
 
 _Codecs: TypeAlias = list[FieldCodec]
 """The codecs that a value may have: several in a union."""
@@ -30,29 +29,11 @@ _PARSED: Final = (RealDateTypes.DATETIME, time, timedelta, Decimal, UUID)
 _ARRAY_DEPTH_MAX: Final = 4
 
 
-def stored_request(kind: Any, members: dict[str, Any], *, writes: bool = False) -> dict[str, Any]:
-    """Translate a request of a `ThemisClient` handle."""
-    return members if kind is None else FieldTranslator(kind, is_strict=False, writes=writes).request(members)
-
-
-def stored_patch(kind: Any, changes: Any) -> Any:
-    """Translate a merge patch that is a mapping. A typed one is encoded under its aliases anyway."""
-    return changes if kind is None else FieldTranslator(kind, is_strict=False).document(changes)
-
-
 class FieldTranslator:
-    """Translates for one type. Every method raises ConfigurationError.
+    """Translates for one type of documents. Every method raises ConfigurationError."""
 
-    Args:
-        kind: The type of the documents.
-        is_strict: False keeps unknown names, and operands that may already be in their stored form.
-        writes: Without `is_strict`, whether a range over unordered text is an error instead of a warning.
-    """
-
-    def __init__(self, kind: Any, *, is_strict: bool, writes: bool = False) -> None:
+    def __init__(self, kind: Any) -> None:
         self._root = [codec_of(kind)]
-        self._is_strict = is_strict
-        self._writes = writes
 
     def request(self, members: dict[str, Any]) -> dict[str, Any]:
         """Translate the filter, sort, projection and update operators of a request."""
@@ -114,11 +95,10 @@ class FieldTranslator:
         if not (outer is self._root and name in _SYSTEM):
             if extras := [extra for codec in codecs for extra in codec.extras]:
                 return name, extras
-            if self._is_strict:
-                known = ", ".join(dict.fromkeys(field.name for field, _ in fields)) or "none"
-                raise ConfigurationError(
-                    f"unknown field {name!r:.80} (the fields there are: {known}): declare it, or use an untyped handle"
-                )
+            known = ", ".join(dict.fromkeys(field.name for field, _ in fields)) or "none"
+            raise ConfigurationError(
+                f"unknown field {name!r:.80} (the fields there are: {known}): declare it, or use an untyped handle"
+            )
         return name, [UNTYPED]
 
     # Operators
@@ -164,16 +144,15 @@ class FieldTranslator:
     # Values
 
     def _bound(self, codecs: _Codecs, value: Any, at: str) -> Any:
-        value = _parsed(codecs, value) if self._is_strict else value
+        value = _parsed(codecs, value)
         stored = self._value(codecs, value, at)
         if isinstance(stored, str) and isinstance(value, int | float | Decimal | timedelta | RealDateTypes.DATE):
             # A date sorts as text if it begins with its year and month. No time zone moves this one out of them.
             probe = self._value(codecs, value.replace(2001, 2, 15), at) if isinstance(value, RealDateTypes.DATE) else ""
             if not re.match(r"2001\D?02", probe):
-                report_unordered(
+                raise ConfigurationError(
                     f"the field {at!r} is stored as text such as {stored!r:.80}, which does not sort by value: "
-                    "store a number or an ISO 8601 time, or convert it in AQL",
-                    is_error=self._is_strict or self._writes,
+                    "store a number or an ISO 8601 time, or convert it in AQL"
                 )
         return stored
 
@@ -181,7 +160,7 @@ class FieldTranslator:
         if value is None or value.__class__ in (re.Pattern, msgspec.Raw) or codecs == [UNTYPED]:
             return value
         if _is_mapping(value):
-            if not (self._is_strict and any(codec.is_custom and codec.extras and not codec.fields for codec in codecs)):
+            if not any(codec.is_custom and codec.extras and not codec.fields for codec in codecs):
                 return _mapped(value, lambda name, member: self._entry(codecs, name, member))
         elif value.__class__ in _ARRAYS:
             is_vector = all(each.__class__ is float for each in value)
@@ -189,7 +168,7 @@ class FieldTranslator:
                 return [self._value(_elements(codecs, index), each, at) for index, each in enumerate(value)]
         elif all(codec.is_array for codec in codecs) and not getattr(value, "ndim", 0):
             codecs = _elements(codecs)  # a comparison also matches an element
-        return self._dump(codecs, _parsed(codecs, value) if self._is_strict else value, at)
+        return self._dump(codecs, _parsed(codecs, value), at)
 
     def _entry(self, codecs: _Codecs, name: Any, value: Any) -> tuple[Any, Any]:
         if len(codecs) == 1 and name in codecs[0].verbatim_fields and _is_json(value):
@@ -198,8 +177,6 @@ class FieldTranslator:
         return stored, self._value(inner, value, name)
 
     def _dump(self, codecs: _Codecs, value: Any, at: str) -> Any:
-        if not self._is_strict and is_model(value) and not any(codec.is_custom for codec in codecs):
-            return value  # as the field's type, a subclass would lose its own fields
         forms: list[Any] = []
         failure = None
         for codec in [codec for codec in codecs if value.__class__ in codec.types] or codecs:
@@ -208,10 +185,7 @@ class FieldTranslator:
             except Exception as error:  # the application's serializer may raise anything
                 failure = error
         if len(forms) == 1 or len(set(map(repr, forms))) == 1:
-            became_text = isinstance(forms[0], str) and not isinstance(value, str)
-            return forms[0] if self._is_strict or became_text or not _is_json(value) else value
-        if not self._is_strict:
-            return value
+            return forms[0]
         reason = "the members of its union store it differently" if forms else repr(failure)
         raise ConfigurationError(
             f"a {value.__class__.__name__} cannot be encoded for the field {at!r} ({reason}): "

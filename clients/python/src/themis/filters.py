@@ -6,10 +6,9 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
-from themis._generated.models import ArrayMatching
 from themis.errors import ConfigurationError
 
-__all__ = ["ArrayMatching", "Projection", "SortOrder"]
+__all__ = ["Projection", "SortOrder"]
 
 SortOrder: TypeAlias = str | Sequence[str | tuple[str, int]] | Mapping[str, int]
 """Paths, where a leading `-` means descending; or paths with 1 or -1, as a mapping or as pairs."""
@@ -17,10 +16,12 @@ SortOrder: TypeAlias = str | Sequence[str | tuple[str, int]] | Mapping[str, int]
 Projection: TypeAlias = str | Sequence[str] | Mapping[str, Any]
 """The paths to return; or by path 1 to include it, 0 to exclude it, or a `$slice`."""
 
+ELEMENTS: Final = "elements"
+"""The `array_matching` of every request with a filter. Nodes of release 0.7 have another default."""
+
 _FLAGS: Final = {re.IGNORECASE: "i", re.MULTILINE: "m", re.DOTALL: "s", re.VERBOSE: "x"}
 _ESCAPE_OR_GROUP: Final = re.compile(r"\\.|\(\?P<")
 _SERVER_SYNTAX: Final = {r"\Z": r"\z", r"\v": r"\x0b", "(?P<": "(?<"}
-_PULL_CONDITION: Final = re.compile(rb'"\$(?!each")\w+":')
 _DEPTH_MAX: Final = 64
 """More than the operators of a filter can nest."""
 
@@ -40,17 +41,6 @@ def with_patterns(value: Any, depth: int = 0) -> Any:
     if issubclass(kind, Mapping):
         return {name: with_patterns(member, depth + 1) for name, member in value.items()}
     return value
-
-
-def matching_to_send(chosen: str | None, filter: bytes | None, pull: bytes | None = None) -> Any:
-    """Return the `array_matching` of a request, given the JSON of its filter and its `pull`.
-
-    A 0.5 node would take a nested pattern or condition for a value. Naming the default makes it refuse the request.
-    """
-    if filter is None and pull is None:
-        return None
-    is_new = b'"$regex":' in (filter or b"") or _PULL_CONDITION.search(pull or b"")
-    return "checked" if chosen is None and is_new else chosen
 
 
 def sort_paths(sort: SortOrder | None) -> list[str] | None:

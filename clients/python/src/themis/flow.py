@@ -7,15 +7,15 @@ effects. Tests drive flows from a script, without sockets.
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from typing import Any, TypeAlias, TypeVar
+from collections.abc import Awaitable, Generator
+from typing import Any, Protocol, TypeAlias, TypeVar
 
 import msgspec
 
 from themis.cancellation import CancellationToken
 from themis.transport.message import Request
 
-__all__ = ["Effect", "FetchToken", "Flow", "Gather", "LoadTopology", "Send", "Sleep"]
+__all__ = ["AsyncRunner", "Effect", "FetchToken", "Flow", "Gather", "LoadTopology", "Runner", "Send", "Sleep"]
 
 _T = TypeVar("_T")
 
@@ -62,3 +62,19 @@ class Gather(msgspec.Struct, frozen=True):
 
 Effect: TypeAlias = Send | Sleep | LoadTopology | FetchToken | Gather
 Flow: TypeAlias = Generator[Effect, Any, _T]
+
+
+class Runner(Protocol):
+    """Runs flows."""
+
+    def __call__(self, flow: Flow[_T], /) -> _T:
+        """Run one to its end."""
+        ...
+
+
+class AsyncRunner(Protocol):
+    """Runs flows on an event loop."""
+
+    def __call__(self, flow: Flow[_T], /) -> Awaitable[_T]:
+        """Run one to its end."""
+        ...

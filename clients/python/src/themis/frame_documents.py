@@ -80,7 +80,7 @@ def _from_pandas(frame: Any) -> Iterator[dict[str, Any]]:
         return value is None or value is na or (isinstance(value, float | datetime) and value != value)
 
     def convert(value: Any) -> Any:
-        value = as_builtin(value, keep_nanoseconds=True)
+        value = as_builtin(value)
         if isinstance(value, dict):
             return {name: convert(member) for name, member in cast("dict[str, Any]", value).items()}
         if isinstance(value, list):

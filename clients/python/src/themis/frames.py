@@ -19,6 +19,7 @@ from themis.arrow_fields import JSON, metadata_of
 from themis.core import Core
 from themis.errors import EncodingError, ThemisError
 from themis.flow import Flow
+from themis.json_codec import encode_json
 from themis.queries import ROWS_MAX, full_result_reader
 from themis.query_result import QueryWarning, warnings_of
 
@@ -35,7 +36,6 @@ _EXTRAS: Final[dict[Library, str]] = {"pyarrow": "arrow", "pandas": "pandas", "p
 _VALUE: Final = "value"
 """The column name for rows that are not objects."""
 _AS_JSON: Final = metadata_of(JSON)
-_encode: Final = msgspec.json.Encoder().encode
 _decode: Final = msgspec.json.Decoder().decode
 
 
@@ -207,7 +207,7 @@ class FrameBuilder:
             array = None
         if array is not None and not (self._for_pandas and self._pyarrow.types.is_nested(array.type)):
             return _Chunk(array)
-        texts = [None if value is None else _encode(value).decode() for value in values]
+        texts = [None if value is None else encode_json(value).decode() for value in values]
         return _Chunk(self._pyarrow.array(texts, self._pyarrow.string()), is_json=True)
 
     def _series(self, library: Any, array: Any, is_json: bool) -> Any:

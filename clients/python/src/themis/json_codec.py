@@ -2,7 +2,7 @@
 
 msgspec does the work, with these exceptions: NaN and infinities are rejected rather than written as null; a `Urn` is
 written as a string rather than an object; a pydantic model is written as its dump and a numpy array as a list;
-datetimes and decimals follow the client's `ValueFormats`.
+times, durations and decimals have the forms of `spec/values`, which sort by value.
 """
 
 from __future__ import annotations
@@ -10,9 +10,9 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Callable, Mapping, Sequence
-from datetime import datetime, time, timedelta
+from datetime import time, timedelta
 from decimal import Decimal
-from functools import cache, partial
+from functools import cache
 from math import isfinite
 from typing import Any, ClassVar, Final, Protocol, TypeAlias, TypeVar
 
@@ -21,7 +21,6 @@ import msgspec
 from themis.arrays import as_builtin
 from themis.errors import EncodingError
 from themis.exact_float import ExactFloat
-from themis.formats import ValueFormats, sortable_text, sorts_wrongly, warn_of_order
 from themis.precise_times import encode_time
 from themis.pydantic_models import dump_model, is_model, pydantic_value
 from themis.standard_types import RealDateTypes, to_base_type
@@ -31,9 +30,9 @@ from themis.urn import Urn
 __all__ = [
     "Document",
     "FloatHook",
-    "decode_as",
     "decode_document",
     "encode_document",
+    "encode_json",
     "encode_request",
     "json_decoder",
     "read_as",
@@ -55,8 +54,8 @@ class _Model(Protocol):
 Document: TypeAlias = Mapping[str, Any] | _Dataclass | _Model | msgspec.Struct | msgspec.Raw
 """A JSON object: a mapping, a dataclass, a `msgspec.Struct`, a model of pydantic, or `msgspec.Raw` for JSON as it is.
 
-Values may be whatever msgspec encodes, `Urn`, and arrays and scalars of numpy. Dates and times are written as RFC 3339
-has them, a `Decimal` with all its digits, a `UUID` as its text, bytes in base64.
+Values may be whatever msgspec encodes, `Urn`, and arrays and scalars of numpy. A datetime is written in UTC, a duration
+as its seconds, a `Decimal` as a number with all its digits, a `UUID` as its text, bytes in base64.
 """
 
 
@@ -64,75 +63,50 @@ FloatHook: TypeAlias = Callable[[str], Any] | None
 """Parses the fractions of untyped values; None makes floats of them."""
 
 
-def _encode_other(formats: ValueFormats, value: Any) -> Any:
-    if formats.lossless and isinstance(value, _TIMES):
+def _encode_other(value: Any) -> Any:
+    if isinstance(value, _TIMES):
         return encode_time(value)
-    if isinstance(value, RealDateTypes.DATETIME):
-        return _of_subclass(value, formats)
     if isinstance(value, ExactFloat):
         return msgspec.Raw(repr(value))
     if hasattr(value, "model_dump"):
         return dump_model(value) if is_model(value) else value.model_dump(by_alias=True)
-    keep_nanoseconds = formats.lossless or formats.datetimes != "milliseconds"
-    if (builtin := as_builtin(value, keep_nanoseconds=keep_nanoseconds)) is not value:
+    if (builtin := as_builtin(value)) is not value:
         return builtin
     if (builtin := pydantic_value(value)) is not value:
         return builtin
     return to_base_type(value)
 
 
-def _of_subclass(value: datetime, formats: ValueFormats) -> datetime | str | None:
-    """Convert a datetime subclass such as a pandas Timestamp, which may have nanoseconds or be NaT."""
-    if value != value:
-        return None
-    moment = RealDateTypes.DATETIME.combine(value.date(), value.timetz())
-    nanosecond: int = getattr(value, "nanosecond", 0)
-    if not nanosecond:
-        return moment
-    digits = formats.fraction_digits
-    return sortable_text(moment, digits, nanosecond) if digits else value.isoformat()
+encode_json: Final = msgspec.json.Encoder(enc_hook=_encode_other, decimal_format="number").encode
+"""Encodes values as they were read. Unlike `encode_document`, it leaves plain datetimes and NaN to msgspec."""
 
-
-@cache
-def _encoder_of(formats: ValueFormats) -> msgspec.json.Encoder:
-    decimal_format: Any = "number" if formats.decimals != "text" else "string"
-    return msgspec.json.Encoder(enc_hook=partial(_encode_other, formats), decimal_format=decimal_format)
-
-
-_ORIGINAL: Final = ValueFormats("original")
 _ENCODING_ERRORS: Final = (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError)
 _VERBATIM: Final[frozenset[type]] = frozenset({str, int, bool, type(None), msgspec.Raw})
 _FLOATS: Final[frozenset[type]] = frozenset({float})
 _LONG_LIST_ITEMS: Final = 16
 _TIMES: Final = (RealDateTypes.DATETIME, time, timedelta)
-_TIME_OR_DURATION: Final = re.compile(rb'"(?:\d\d:|-?P[T\d])')
-_ANY_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d")
-_UNSORTABLE_TIME: Final = re.compile(rb"T\d\d:\d\d:\d\d(?:Z|[.\d]*[+-])")
 # A regular expression that begins with a character class is several times slower than a translation and a search.
-_NUMBER_SHAPE: Final = bytes.maketrans(b"123456789,[-", b"000000000:::")
-_LONG_INTEGER: Final = b":" + b"0" * 19
-_STRING_OR_LONG_INTEGER: Final = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[:,\[](-?\d{19,}+)(?![.eE])')
 _DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
-_UNQUOTED_NAME: Final = b"0:"
-"""msgspec writes a Decimal as a number even where it names a member."""
+_NUMBER_SHAPE: Final = bytes.maketrans(b",[-", b":::")
+_LONG_DIGITS: Final = b"0" * 19
+_STRING_OR_LONG_INTEGER: Final = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[:,\[](-?\d{19,}+)(?![.eE])')
+_DURATION: Final = re.compile(rb'P(?<=["-]P)[T0]')
 _STRINGS: Final[frozenset[type]] = frozenset({str})
 _PARTS_OF_URN: Final = b'{"model":"'
 """The start of a Urn as msgspec encodes it; a cheap pre-check that most documents fail."""
 
 
 class _Normalizer(msgspec.Struct, gc=False):
-    """One pass over a document, which applies the formats and notes what its JSON would not show."""
+    """One pass over a document, which converts times and decimals, and notes what its JSON would not show."""
 
-    formats: ValueFormats
     has_objects: bool = False
     has_non_finite: bool = False
-    has_unsortable_time: bool = False
 
     def normalize(self, value: Any) -> Any:
         """Return what to encode for a value. A container is copied only if one of its members changes."""
         container: object = type(value)  # pyright: ignore[reportUnknownVariableType]
         if container is dict:
-            if self.formats.decimals != "text" and not _STRINGS.issuperset(map(type, value)):
+            if not _STRINGS.issuperset(map(type, value)):
                 value = _with_decimal_names_as_text(value)
             members = value.items()
         elif container is list or container is tuple:
@@ -155,21 +129,15 @@ class _Normalizer(msgspec.Struct, gc=False):
 
     def _convert(self, value: Any) -> Any:
         kind: object = type(value)  # pyright: ignore[reportUnknownVariableType]
-        formats = self.formats
-        if formats.lossless and kind in _TIMES:
+        if kind in _TIMES:
             return encode_time(value)
-        if kind is RealDateTypes.DATETIME:
-            if digits := formats.fraction_digits:
-                return sortable_text(value, digits)
-            self.has_unsortable_time |= formats.datetimes is None and sorts_wrongly(value)
-        elif kind is Decimal:
-            if formats.decimals != "text":
-                return self._as_number(value)
-        elif kind is float:
+        if kind is Decimal:
+            return self._as_number(value)
+        if kind is float:
             self.has_non_finite |= not isfinite(value)
         elif kind not in _VERBATIM:
             self.has_objects = True
-            return self.normalize(_builtins(value, formats))
+            return self.normalize(_builtins(value))
         return value
 
     def _as_number(self, value: Decimal) -> Decimal | msgspec.Raw:
@@ -192,41 +160,51 @@ def _is_verbatim_list(members: Sequence[Any]) -> bool:
     )
 
 
-def _may_need_normalizing(encoded: bytes, formats: ValueFormats) -> bool:
+def _may_have_times(shape: bytes) -> bool:
+    """Search JSON whose digits are all 0. This also finds a Decimal that names a member, which msgspec leaves bare."""
+    return shape.find(b"0:") >= 0 or _DURATION.search(shape) is not None
+
+
+def _may_have_long_integer(shape: bytes) -> bool:
+    return shape.find(_LONG_DIGITS) >= 0 and b":" + _LONG_DIGITS in shape.translate(_NUMBER_SHAPE)
+
+
+def _may_need_normalizing(shape: bytes) -> bool:
     """Search the JSON, which is cheaper than a pass. msgspec writes a float's NaN as null, and a Decimal's by name."""
-    times = _UNSORTABLE_TIME if formats.datetimes is None else _ANY_TIME
-    if b"null" in encoded or (formats.datetimes != "original" and times.search(encoded)) or _PARTS_OF_URN in encoded:
-        return True
-    if formats.lossless and _TIME_OR_DURATION.search(encoded):
-        return True
-    return formats.decimals != "text" and (
-        b"NaN" in encoded
-        or b"Infinity" in encoded
-        or _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE)
-        or _UNQUOTED_NAME in encoded.translate(_DIGITS)
+    # For short bytes, `find` is several times faster than `in`.
+    return (
+        shape.find(b"null") >= 0
+        or _may_have_times(shape)
+        or shape.find(_PARTS_OF_URN) >= 0
+        or shape.find(b"NaN") >= 0
+        or shape.find(b"Infinity") >= 0
+        or _may_have_long_integer(shape)
     )
 
 
-def encode_document(document: Document, what: str = "the document", *, formats: ValueFormats = _ORIGINAL) -> bytes:
+def encode_document(document: Document, what: str = "the document") -> bytes:
     """The JSON of a document; raises EncodingError, which says `what` it is about."""
     if isinstance(document, msgspec.Raw):
         return _require_object(bytes(document).strip(), document, what)
-    encoder, normalizer = _encoder_of(formats), _Normalizer(formats)
     try:
-        encoded = encoder.encode(document)
-        if _may_need_normalizing(encoded, formats) and (value := normalizer.normalize(document)) is not document:
-            encoded = encoder.encode(value)
-        if formats.lossless and _LONG_INTEGER in encoded.translate(_NUMBER_SHAPE):
-            _check_integers(encoded)
-        if normalizer.has_objects and _PARTS_OF_URN in encoded:
-            encoded = encoder.encode(normalizer.normalize(_with_urns_as_strings(document)))
+        encoded = encode_json(document)
+        if _may_need_normalizing(encoded.translate(_DIGITS)):
+            encoded = _normalized(document, encoded)
     except _ENCODING_ERRORS as error:
         raise EncodingError(f"{what} cannot be encoded: {error}") from error
-    _require_object(encoded, document, what)
+    return _require_object(encoded, document, what)
+
+
+def _normalized(document: Document, encoded: bytes) -> bytes:
+    normalizer = _Normalizer()
+    if (value := normalizer.normalize(document)) is not document:
+        encoded = encode_json(value)
+    if _may_have_long_integer(encoded.translate(_DIGITS)):
+        _check_integers(encoded)
+    if normalizer.has_objects and _PARTS_OF_URN in encoded:
+        encoded = encode_json(normalizer.normalize(_with_urns_as_strings(document)))
     if normalizer.has_non_finite:
-        raise EncodingError(f"{what} cannot be encoded: it holds NaN or an infinity, which JSON cannot express")
-    if normalizer.has_unsortable_time:
-        warn_of_order()
+        raise ValueError("it holds NaN or an infinity, which JSON cannot express")
     return encoded
 
 
@@ -237,9 +215,10 @@ def _check_integers(encoded: bytes) -> None:
 
 
 def encode_request(body: msgspec.Struct) -> bytes:
-    """The JSON of a request of the API; raises EncodingError."""
+    """The JSON of a request of the API, whose values have the forms that documents have; raises EncodingError."""
     try:
-        return _encoder_of(_ORIGINAL).encode(body)
+        encoded = encode_json(body)
+        return encode_json(_Normalizer().normalize(body)) if _may_have_times(encoded.translate(_DIGITS)) else encoded
     except _ENCODING_ERRORS as error:
         raise EncodingError(f"an argument cannot be encoded: {error}") from error
 
@@ -256,19 +235,15 @@ def decode_document(body: bytes, float_hook: FloatHook = None) -> dict[str, Any]
     return document
 
 
-def decode_as(body: bytes, kind: type[_T], what: str) -> _T:
-    """Decode JSON as a type. Raises EncodingError, naming `what`, on a mismatch."""
-    value: _T = decoder_of(kind).decode(body, what)
-    return value
-
-
 def read_as(value: Any, type: type[_T]) -> _T:
     """Convert a query row or an iterated document to your own type, including dates, times, decimals and UUIDs.
 
     The type is a dataclass, `msgspec.Struct`, TypedDict or pydantic model; attributes that it lacks are ignored. Raises
     EncodingError if the value does not match.
     """
-    return decode_as(_encoder_of(_ORIGINAL).encode(decoder_of(type).accepted(value)), type, "the value")
+    decoder = decoder_of(type)
+    typed: _T = decoder.decode(encode_json(decoder.accepted(value)), "the value")
+    return typed
 
 
 def _require_object(encoded: bytes, document: Document, what: str) -> bytes:
@@ -293,9 +268,6 @@ def _with_urns_as_strings(value: Any) -> Any:
     return value
 
 
-def _builtins(value: Any, formats: ValueFormats) -> Any:
-    """A value as dicts, lists, tuples and scalars, with its datetimes and decimals as they are."""
-    times = _TIMES if formats.lossless else (RealDateTypes.DATETIME,)
-    return msgspec.to_builtins(
-        value, builtin_types=(*times, Decimal, msgspec.Raw), enc_hook=partial(_encode_other, formats)
-    )
+def _builtins(value: Any) -> Any:
+    """A value as dicts, lists, tuples and scalars, with its times and decimals as they are."""
+    return msgspec.to_builtins(value, builtin_types=(*_TIMES, Decimal, msgspec.Raw), enc_hook=_encode_other)

@@ -233,7 +233,7 @@ def find_model(
     try:
         found = yield from call_operation(core, "getCollection", Collection, timeout_s, path=path, began=began)
     except (CollectionNotFound, NamespaceNotFound):
-        return cast(Model, core.options.model or default)
+        return default
     if len(core.models) >= _MODELS_MAX:
         core.models.clear()
     core.models[namespace, collection] = (found.model, core.clock() + _MODEL_CACHE_TTL_S)

@@ -19,7 +19,6 @@ from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
 from themis.flow import Flow
 from themis.options import ReadOptions, check_name
-from themis.typed_decoding import convert_document
 from themis.urn import Urn
 
 __all__ = ["AsyncEntityIterator", "EntityIterator", "ListedEntity"]
@@ -51,8 +50,7 @@ class ListedEntity(msgspec.Struct, Generic[DocumentT], frozen=True):
 class _PageBuffer:
     """The state shared by both iterators: the buffered page and the cursor of the next one."""
 
-    def __init__(self, cursor: str | None, kind: type[Any] | None) -> None:
-        self._type = kind
+    def __init__(self, cursor: str | None) -> None:
         self.cursor = cursor
         self.buffer: deque[ListedEntity] = deque()
         self.more = True
@@ -63,11 +61,7 @@ class _PageBuffer:
         self.more = page.cursor is not None
 
     def take(self) -> ListedEntity[Any]:
-        entity = self.buffer.popleft()
-        if self._type is None:
-            return entity
-        document = convert_document(entity.doc, self._type, entity.urn.collection, entity.key, entity.version)
-        return msgspec.structs.replace(entity, doc=document)
+        return self.buffer.popleft()
 
     def drop(self) -> None:
         self.buffer.clear()
@@ -80,11 +74,9 @@ class EntityIterator(Iterator[ListedEntity[DocumentT]]):
     `cursor` is the start of the next page: pass it to `iterate(cursor=...)` to resume.
     """
 
-    def __init__(
-        self, fetch: Callable[[str | None], EntityList], cursor: str | None, type: type[DocumentT] | None = None
-    ) -> None:
+    def __init__(self, fetch: Callable[[str | None], EntityList], cursor: str | None) -> None:
         self._fetch = fetch
-        self._pages = _PageBuffer(cursor, type)
+        self._pages = _PageBuffer(cursor)
 
     @property
     def cursor(self) -> str | None:
@@ -119,14 +111,9 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity[DocumentT]]):
     `cursor` is the start of the next page: pass it to `iterate(cursor=...)` to resume.
     """
 
-    def __init__(
-        self,
-        fetch: Callable[[str | None], Awaitable[EntityList]],
-        cursor: str | None,
-        type: type[DocumentT] | None = None,
-    ) -> None:
+    def __init__(self, fetch: Callable[[str | None], Awaitable[EntityList]], cursor: str | None) -> None:
         self._fetch = fetch
-        self._pages = _PageBuffer(cursor, type)
+        self._pages = _PageBuffer(cursor)
 
     @property
     def cursor(self) -> str | None:

@@ -7,7 +7,6 @@ from typing import Any, NamedTuple
 import msgspec
 
 from themis.documents import stored_fields
-from themis.formats import ValueFormats
 from themis.json_codec import decode_document, encode_document
 from themis.merge_patch import apply_patch
 from themis.pydantic_models import dump_model, obsolete_members
@@ -27,9 +26,9 @@ class ModelPatch(NamedTuple):
     removals: dict[str, Any]
 
     @classmethod
-    def of(cls, model: Any, formats: ValueFormats) -> ModelPatch:
+    def of(cls, model: Any) -> ModelPatch:
         """Encode a model. Raises EncodingError."""
-        values = stored_fields(encode_document(dump_model(model, only_set=True), formats=formats))
+        values = stored_fields(encode_document(dump_model(model, only_set=True)))
         return cls(values, _within(obsolete_members(model), decode_document(values, msgspec.Raw)))
 
     def as_merge_patch(self) -> bytes | None:

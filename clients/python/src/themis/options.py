@@ -7,15 +7,13 @@ import os
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Literal, TypeAlias, TypeVar, get_args
+from typing import Final, Literal, TypeAlias, TypeVar
 from uuid import UUID
 
 import msgspec
 
-from themis._generated.models import QueryRequest
+from themis._generated.models import Model, QueryRequest
 from themis.errors import ConfigurationError
-from themis.filters import ArrayMatching
-from themis.formats import ValueFormats
 from themis.hooks import Hooks
 from themis.patterns import rule_of
 from themis.retry import RetryBudget, RetryPolicy
@@ -151,17 +149,12 @@ class Options:
     datacenter: str | None = None
     rack: str | None = None
     sessions: bool = True
-    model: str | None = None
+    model: Model | None = None
     discover: bool = True
     query: QueryRequest = _ANY_QUERY
     query_idempotency_key: str | None = None
-    formats: ValueFormats = field(default_factory=ValueFormats)
     has_default_timeout: bool = False
     has_default_budget: bool = False
-    retries_write_queries: bool = False
-    reruns_reads: bool = False
-    fill_keys: bool | None = None
-    array_matching: ArrayMatching | None = None
 
     def __post_init__(self) -> None:
         check_name(self.namespace, "namespace")
@@ -179,8 +172,6 @@ class Options:
             check_name(self.rack, "rack")
             if self.datacenter is None:
                 raise ConfigurationError("rack requires datacenter")
-        if self.array_matching is not None:
-            check_choice(self.array_matching, "array_matching", get_args(ArrayMatching))
         if self.model is not None:
             check_choice(self.model, "model", MODELS)
         if isinstance(self.token, str):

@@ -1,13 +1,12 @@
 """Patches by a pydantic model: only the fields that were set change, and one that was set to None becomes null.
 
-A merge patch cannot store null, so a patch with such a field is sent as an update. If no update can express it, or the
-node runs release 0.4, the client merges it and writes the result conditionally.
+A merge patch cannot store null, so a patch with such a field is sent as an update. If no update can express it, the
+client merges it and writes the result conditionally.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Any
 
 import msgspec
@@ -15,7 +14,7 @@ import msgspec
 from themis import entities
 from themis.calls import timeout_of
 from themis.core import Call, Core, Reply, perform
-from themis.document_queries import DocumentQueries, ServerTooOld, UpdateOperators
+from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.entities import EntityRef, IfMatch, WriteResult
 from themis.errors import PreconditionFailed
 from themis.flow import Flow, Sleep
@@ -42,7 +41,7 @@ def patch(
         return (yield from entities.patch(core, where, changes, if_match, idempotency_key, timeout_s))
     if not isinstance(where, Address):
         where, timeout_s = yield from resolve_address(core, where, timeout_s)
-    whole = changes if isinstance(changes, ModelPatch) else ModelPatch.of(changes, core.options.formats)
+    whole = changes if isinstance(changes, ModelPatch) else ModelPatch.of(changes)
     if (encoded := whole.as_merge_patch()) is not None:
         return (yield from entities.patch(core, where, msgspec.Raw(encoded), if_match, idempotency_key, timeout_s))
     members = decode_document(whole.values, msgspec.Raw)
@@ -51,8 +50,7 @@ def patch(
     if len(versions) <= 1 and _has_only_paths(members):
         unset = [path for path, _ in _leaves(whole.removals, "")]
         operators = UpdateOperators(set=dict(_leaves(members, "")), unset=unset or None)
-        with suppress(ServerTooOld):
-            return (yield from _update(core, where, operators, versions or None, idempotency_key))
+        return (yield from _update(core, where, operators, versions or None, idempotency_key))
     return (yield from _compare_and_set(core, where, whole, versions, idempotency_key))
 
 
@@ -63,14 +61,7 @@ def _update(
 
     def send(call: Call) -> Flow[Reply]:
         nonlocal is_replay
-        # A cluster in the middle of its upgrade is `not_ready` for updates, and waiting would not help.
-        reply = yield from perform(core, msgspec.structs.replace(call, expected=frozenset({503})))
-        if reply.response.status == 503:
-            if reply.problem_code() == "not_ready" and reply.attempts == 1:
-                raise ServerTooOld
-            if not call.repeatable:
-                raise reply.error()
-            reply = yield from perform(core, call)
+        reply = yield from perform(core, call)
         is_replay = reply.response.headers.get("idempotency-replayed") == "true"
         return reply
 

@@ -1,20 +1,20 @@
-"""The lossless encoding of times and durations (`spec/values`), and subclasses that keep their nanoseconds."""
+"""The encoding of times and durations (`spec/values`), and subclasses that keep their nanoseconds."""
 
 from __future__ import annotations
 
 import re
-from datetime import datetime, time, timedelta
+from datetime import UTC, datetime, time, timedelta
 from fractions import Fraction
 from typing import Any, Final, SupportsIndex
 
 import msgspec
 
-from themis.formats import sortable_text
 from themis.standard_types import RealDateTypes
 
 __all__ = ["duration_of", "encode_time", "plus_nanoseconds", "with_nanoseconds"]
 
 _MICROSECOND: Final = timedelta(microseconds=1)
+_MICROSECONDS_END: Final = len("2000-01-01T00:00:00.000000")
 _FINE_DIGITS: Final = re.compile(r"(?<=\.\d{6})\d+")
 
 
@@ -53,7 +53,11 @@ def encode_time(value: datetime | time | timedelta) -> str | msgspec.Raw | None:
             raise ValueError(f"the time of day {value} has a time zone: remove it, or use a datetime")
         return f"{value.isoformat('microseconds')}{nanos:03}" if nanos else value.isoformat()
     moment = RealDateTypes.DATETIME.combine(value.date(), value.timetz())
-    return sortable_text(moment, 9 if nanos or value.microsecond % 1000 else 3, nanos)
+    zone = ""  # a naive datetime stays naive
+    if moment.tzinfo is UTC or moment.utcoffset() is not None:
+        moment, zone = moment.astimezone(UTC), "Z"
+    text = moment.isoformat("T", "microseconds")[:_MICROSECONDS_END]
+    return f"{text}{nanos:03}{zone}" if nanos or value.microsecond % 1000 else text[:-3] + zone
 
 
 def duration_of(seconds: int | msgspec.Raw) -> timedelta:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from contextlib import suppress
-from typing import Final, cast
+from typing import Final
 
 import msgspec
 
@@ -114,11 +114,6 @@ def _pause(core: Core, pause_s: float, deadline: float, progress: str) -> Flow[f
     return min(2 * pause_s, _PAUSE_S_MAX)
 
 
-def has_expressions(given: bool | None, fields: object) -> bool | None:
-    """Return the member `expressions` of a new index.
-
-    It is sent with an expression: a server before release 0.5 rejects it, and would otherwise index an attribute.
-    """
-    listed = cast("Iterable[object]", fields) if isinstance(fields, Iterable) else ()
-    is_needed = any(_EXPRESSION.search(str(field)) for field in listed)
-    return True if given is None and is_needed else given
+def has_expressions(given: bool | None, fields: Iterable[object]) -> bool | None:
+    """Return `given`, or without it True if a field of an index looks like an expression."""
+    return True if given is None and any(_EXPRESSION.search(str(field)) for field in fields) else given

@@ -1,15 +1,12 @@
 """The I/O-free bookkeeping of `put_many`: splits a stream of documents into batches and records their outcomes.
 
-A handle feeds documents to `add`, sends the batches that `add` and `flush` return, a few at a time, and reports each
-outcome to `record`. Only those few batches are in memory. They are sent one at a time until a response shows that no
+`bulk_writes` feeds documents to `add`, sends the batches that `add` and `flush` return, a few at a time, and reports
+each outcome to `record`. Only those batches are in memory. They are sent one at a time until a response shows that no
 constraint makes their order matter. Each document is encoded when it is read, so a generator may reuse one object.
 
 Documents without a key get a UUID. If the collection's primary key rejects that, its schema is fetched, keys are
 derived locally from then on, and the rejected documents are resent. Outcomes are recorded in input order, so the later
 of two documents with the same key wins. If the server generates values of the primary key, its rejection has the key.
-
-A document with a fetched key (see `fetched_keys`) is only created. If the key is taken, a primary key decides; else
-several documents from one read are copies, and a single one is refused.
 """
 
 from __future__ import annotations
@@ -24,18 +21,15 @@ import msgspec
 from themis._generated.models import CollectionSchema
 from themis.batch_items import Item, put_item
 from themis.batch_result import BatchFailure, BatchResult, PutManyResult
-from themis.documents import split_key, strip_system_attributes
+from themis.documents import split_key
 from themis.edges import is_edge
 from themis.errors import (
     ConfigurationError,
     EncodingError,
-    PreconditionFailed,
     PutManyError,
     SchemaViolation,
     ThemisError,
 )
-from themis.fetched_keys import AMBIGUOUS_WRITE, fetched_key
-from themis.formats import ValueFormats
 from themis.frame_documents import Frame
 from themis.json_codec import Document, encode_document
 from themis.keys import CollectionKeys, EntityKey
@@ -55,6 +49,8 @@ Outcome: TypeAlias = BatchResult[Never] | ThemisError
 
 KEYS_MAX: Final = 100_000
 FAILURES_MAX: Final = 10_000
+_TOLERATED_FAILURES: Final = 1000
+"""After more, the rest of the input is not consumed."""
 
 # Large enough to amortize the request overhead, small enough to overlap with encoding the next batches.
 _ITEMS: Final = 1_000
@@ -73,13 +69,8 @@ class _Entry(msgspec.Struct, frozen=True, gc=False):
     name: str
     document: bytes
     is_generated: bool = False
-    fetched: object | None = None
     is_new: bool = False
     """Whether the server has generated its key, so that it must not replace a row."""
-
-    @property
-    def is_only_created(self) -> bool:
-        return self.is_new or self.fetched is not None
 
     @property
     def given_key(self) -> str:
@@ -110,7 +101,7 @@ class Batch:
                 index,
                 prefix,
                 entry.uuid,
-                put_item(prefix + entry.uuid, entry.name, entry.document, 0 if entry.is_only_created else None),
+                put_item(prefix + entry.uuid, entry.name, entry.document, 0 if entry.is_new else None),
             )
             for index, entry in enumerate(self.entries)
         ]
@@ -125,8 +116,6 @@ class BulkLoader:
 
     Args:
         keys: Returns the collection's key parser, given the key that is about to be parsed.
-        formats: The client's value formats.
-        max_failures: Stop consuming the input after more failures than this.
 
     Attributes:
         cause: The error that failed a whole batch, after which nothing more is sent.
@@ -134,17 +123,10 @@ class BulkLoader:
         schema: The collection's schema, once `needs_schema` has requested it.
     """
 
-    def __init__(self, keys: Callable[..., CollectionKeys], formats: ValueFormats, max_failures: int) -> None:
-        if max_failures < 0:
-            raise ConfigurationError("max_failures must be at least 0")
+    def __init__(self, keys: Callable[..., CollectionKeys]) -> None:
         self._keys = keys
-        self._formats = formats
         self._repeated: set[str] = set()
-        self._fetched: dict[int, object] = {}
-        """The fetched keys by identity, which they keep while they are held here."""
-        self._copied: set[int] = set()
         self.schema: CollectionSchema | None = None
-        self._max_failures = max_failures
         self._pending: list[_Entry] = []
         self._pending_bytes = 0
         self._uuids = _random_uuids()
@@ -161,10 +143,10 @@ class BulkLoader:
     @property
     def should_stop(self) -> bool:
         """Whether to stop consuming the input: too many documents or a whole batch failed."""
-        return self.cause is not None or self._failed > self._max_failures
+        return self.cause is not None or self._failed > _TOLERATED_FAILURES
 
     def add(self, item: Any) -> Batch | None:
-        """Take a document, or a key and a document; returns a batch when one is full."""
+        """Take what `DocumentCodec.encode_item` returns; returns a batch when one is full."""
         position = self._consumed
         self._consumed += 1
         key = None
@@ -172,21 +154,15 @@ class BulkLoader:
             if isinstance(item, tuple):
                 key, document = self._split_pair(item)
             else:
-                key, document = split_key(item, self._keys(), self._formats)
-            fetched = None if key is None else fetched_key(item)
-            if fetched is not None and id(fetched) in self._fetched:
-                self._copied.add(id(fetched))
-                key = fetched = None
-            encoded = encode_document(document, formats=self._formats)
+                key, document = split_key(item, self._keys())
+            encoded = encode_document(document)
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
             self._fail(position, "" if key is None else key.name or key.uuid, error)
             return None
-        if fetched is not None:
-            self._fetched[id(fetched)] = fetched
         if key is None:
             entry = self._under_primary_key(position, encoded) or self._under_new_uuid(position, encoded)
         else:
-            entry = _Entry(position, key.uuid, key.name, encoded, fetched=fetched)
+            entry = _Entry(position, key.uuid, key.name, encoded)
         return self._append(entry)
 
     def _append(self, entry: _Entry) -> Batch | None:
@@ -202,8 +178,8 @@ class BulkLoader:
         return full or (self.flush() if len(self._pending) >= _ITEMS or self._pending_bytes >= _BYTES else None)
 
     def writes_edges(self, batch: Batch) -> bool:
-        """Whether this batch should create a missing collection as a graph. Only `connect` does so."""
-        return self._formats.lossless and all(is_edge(entry.document) for entry in batch.entries)
+        """Whether this batch should create a missing collection as a graph."""
+        return all(is_edge(entry.document) for entry in batch.entries)
 
     def must_wait(self, batch: Batch, in_flight: Collection[Batch]) -> bool:
         """Whether a batch has to wait for one in flight. Derives its keys if the schema has arrived meanwhile."""
@@ -215,11 +191,8 @@ class BulkLoader:
         return bool(in_flight) and (self.is_ordered or batch.may_overtake(in_flight))
 
     def _split_pair(self, pair: Any) -> tuple[Key, Document]:
-        if len(pair) != 2:
-            raise ConfigurationError("each item must be a document or a (key, document) tuple")
         key, document = pair
-        keys = self._keys(key)
-        return keys.parse(key), strip_system_attributes(document, key, keys, self._formats)
+        return self._keys(key).parse(key), document
 
     def _under_new_uuid(self, position: int, document: bytes) -> _Entry:
         # The client generates the UUID, so that a retry writes nothing twice.
@@ -244,7 +217,7 @@ class BulkLoader:
         """Whether `schema` must be set before recording this batch: a primary key may determine a rejected key."""
         if self.schema is not None or self.cause is not None or isinstance(outcome, ThemisError):
             return False
-        return any(batch.entries[failure.index].fetched is not None for failure in outcome.failed) or any(
+        return any(
             violation.rule == "primary_key"
             for failure in outcome.failed
             if isinstance(failure.error, SchemaViolation) and batch.entries[failure.index].is_generated
@@ -270,7 +243,7 @@ class BulkLoader:
                     retries.append(retry)
             elif entry.uuid in self._repeated and not batch.is_repeat:
                 # An earlier document with its key may have been written after it.
-                retries.append(msgspec.structs.replace(entry, fetched=None))
+                retries.append(entry)
             else:
                 self._written += 1
                 if entry.position < KEYS_MAX:
@@ -279,30 +252,21 @@ class BulkLoader:
 
     def _retry_or_fail(self, entry: _Entry, error: ThemisError) -> _Entry | None:
         """Return a rejected document under another key, or record its failure."""
-        is_tentative = entry.is_generated or entry.fetched is not None
-        if is_tentative and (own := self._under_primary_key(entry.position, entry.document)):
+        if entry.is_generated and (own := self._under_primary_key(entry.position, entry.document)):
             self._repeated.add(own.uuid)
             return own
         if entry.is_generated and (offered := offered_key(error)) is not None:
             return _Entry(entry.position, *self._keys().parse(offered), entry.document, is_new=True)
-        if entry.fetched is not None and isinstance(error, PreconditionFailed):
-            if id(entry.fetched) in self._copied:
-                return self._under_new_uuid(entry.position, entry.document)
-            error = ConfigurationError(AMBIGUOUS_WRITE)
         self._fail(entry.position, entry.given_key, error)
         return None
 
-    def result(self) -> PutManyResult:
-        """What was written; raises PutManyError if anything was not."""
-        written = self.written()
+    def result(self) -> int:
+        """Return the number of documents written; raises PutManyError if anything was not."""
         if self._failed:
             failures = sorted(self._failures, key=lambda failure: failure.index)
+            written = PutManyResult(self._written, [self._names[position] for position in sorted(self._names)])
             raise PutManyError(failures, self._consumed, self._failed, written) from self.cause
-        return written
-
-    def written(self) -> PutManyResult:
-        """What was written so far."""
-        return PutManyResult(self._written, [self._names[position] for position in sorted(self._names)])
+        return self._written
 
     def note(self) -> str:
         """Return the note to attach to an exception raised by the input iterable."""

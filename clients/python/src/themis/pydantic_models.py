@@ -43,7 +43,7 @@ def is_model(value: object) -> bool:
 
 
 def dump_model(model: Any, *, only_set: bool = False) -> Any:
-    """Dump a model under its aliases. Datetimes, decimals and bytes are left for the client's formats."""
+    """Dump a model under its aliases. Datetimes, decimals and bytes are left to the SDK's encoder."""
     include = _included(model) if only_set else True
     return _as_stored(model, model.model_dump(by_alias=True, include=None if include is True else include))
 

@@ -1,8 +1,7 @@
 """AQL queries, as flows: run, fetch further rows, close and explain.
 
-A read-only query may be retried if its response is lost. A query that may write is never resent once it may have
-arrived, unless `retries_write_queries` gives it an idempotency key. A script is atomic and has such a key, so it is
-retried like a commit.
+A query is retried if its response is lost. One that may write has an idempotency key, so that it is applied once; a
+client without such keys never resends it once it may have arrived.
 """
 
 from __future__ import annotations
@@ -23,7 +22,6 @@ from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError,
 from themis.flow import Flow
 from themis.json_codec import encode_document
 from themis.query_result import Plan, Rows
-from themis.range_filters import check_parameters
 from themis.transport.message import Endpoint
 
 __all__ = [
@@ -161,7 +159,7 @@ class CursorReader:
 
     def allow_restarts(self) -> None:
         """Declare that the caller passes the errors of `fetch` to `restart_after`."""
-        self._may_restart = self._core.options.reruns_reads and self._send is None and not may_write(self._text)
+        self._may_restart = self._send is None and not may_write(self._text)
 
     def restart_after(self, error: ThemisError) -> bool:
         """If a fetch has lost the cursor and the query can run again, drop its rows and return True."""
@@ -191,10 +189,9 @@ class CursorReader:
 
     def _first(self, began: float | None) -> Flow[QueryResult]:
         core, writes = self._core, self._send is None and may_write(self._text)
-        call = _call(core, _RUN if writes else _RUN_READ_ONLY, self._text, self._params, began, writes=writes)
-        key = core.options.query_idempotency_key
-        if key is not None or (writes and core.options.retries_write_queries):
-            call.headers.update(key_header(core, key))
+        given = core.options.query_idempotency_key
+        key = key_header(core, given) if writes or given is not None else {}
+        call = _call(core, _RUN if writes else _RUN_READ_ONLY, self._text, self._params, began, writes=writes, key=key)
         return self._fetch(call, self._send)
 
     def _next(self, after: int, began: float | None) -> Flow[QueryResult]:
@@ -255,11 +252,10 @@ def _headers() -> dict[str, str]:
 
 
 def _body(core: Core, text: str, params: Mapping[str, Any], options: QueryOptions | None) -> bytes:
-    check_parameters(core.options.formats, text, params, may_write)
     request = msgspec.structs.replace(core.options.query, query=text, namespace=core.options.namespace, options=options)
     encoded = msgspec.json.encode(request)
     # Encoded separately because parameters accept the same values as documents.
-    return b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter", formats=core.options.formats))
+    return b'%b,"params":%b}' % (encoded[:-1], encode_document(params, "a parameter"))
 
 
 def _call(
@@ -270,9 +266,11 @@ def _call(
     began: float | None = None,
     *,
     writes: bool = False,
+    key: Mapping[str, str] | None = None,
 ) -> Call:
     """Build the call that runs or explains a query."""
-    read, template, headers = core.options.read, core.options.query, _headers()
+    read, template, headers = core.options.read, core.options.query, {**_headers(), **(key or {})}
+    once = writes and not key
     consistency, max_lag_ms = read_level(core, read, headers)
     options = msgspec.structs.replace(
         template.options or QueryOptions(), consistency=consistency, max_lag_ms=max_lag_ms
@@ -283,9 +281,9 @@ def _call(
         timeout_of(core, None),
         headers,
         _body(core, text, params, options),
-        repeatable=not writes,
+        repeatable=not once,
         began=began,
-        once=writes,
+        once=once,
         outlasts_timeout=writes and _outlasts_timeout(core, text),
         is_long_running=True,
         namespace=core.options.namespace,

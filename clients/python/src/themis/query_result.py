@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import inspect
 import warnings
 from collections.abc import Iterable, Sequence
-from typing import Generic
+from typing import Final, Generic
 
 from themis._generated.models import QueryExtra, QueryPlan, QueryStats
 from themis.document_type import RowT
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
+
+_INTERNAL: Final = ("themis", "asyncio", "concurrent")
 
 
 class QueryWarning(UserWarning):
@@ -69,6 +72,11 @@ def warnings_of(extra: QueryExtra) -> list[QueryWarning]:
 
 
 def emit_warnings(found: Sequence[QueryWarning]) -> None:
-    """Issue Python warnings, attributed to the caller's caller."""
+    """Issue Python warnings, at the line of the program that called the SDK."""
+    if not found:
+        return
+    frame, level = inspect.currentframe(), 1
+    while frame is not None and frame.f_globals.get("__name__", "").partition(".")[0] in _INTERNAL:
+        frame, level = frame.f_back, level + 1
     for warning in found:
-        warnings.warn(warning, stacklevel=3)
+        warnings.warn(warning, stacklevel=level)

@@ -1,16 +1,13 @@
-"""Guards comparisons of values whose stored form lacks their order: bytes, and durations in strings."""
+"""Refuses ranges over bytes, whose stored form lacks their order."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Iterator, Mapping
-from datetime import timedelta
+from collections.abc import Iterator, Mapping
 from typing import Any, Final, NamedTuple
 
 from themis.errors import ConfigurationError
-from themis.formats import ValueFormats, warn_caller
 
-__all__ = ["RANGE_OPERATORS", "check_parameters", "check_ranges", "report_unordered"]
+__all__ = ["RANGE_OPERATORS", "check_ranges"]
 
 RANGE_OPERATORS: Final = ("$gt", "$gte", "$lt", "$lte")
 _DEPTH_MAX: Final = 64
@@ -21,29 +18,17 @@ class _Bound(NamedTuple):
     value: Any
 
 
-def check_ranges(formats: ValueFormats, filter: Any, changes: Mapping[str, Any] | None = None) -> None:
-    """Warn of a comparison that would be wrong, or raise ConfigurationError. A write has `changes`, if only empty."""
+def check_ranges(filter: Any, changes: Mapping[str, Any] | None = None) -> None:
+    """Raise ConfigurationError for a comparison that would be wrong."""
     bounds = list(_bounds(filter))
     if changes:
         bounds += _bounds(changes.get("pull"))
         bounds += [_Bound(*each) for name in ("min", "max") for each in dict(changes.get(name, ())).items()]
     for path, value in bounds:
         if isinstance(value, bytes | bytearray | memoryview):
-            problem = f"{path!r} is compared with bytes, whose base64 form has no order: store hex digits instead"
-            report_unordered(problem, is_error=formats.lossless or changes is not None)
-        elif isinstance(value, timedelta) and not formats.lossless:
-            report_unordered(_about_durations(path), is_error=changes is not None)
-
-
-def check_parameters(
-    formats: ValueFormats, text: str, params: Mapping[str, Any], writes: Callable[[str], bool]
-) -> None:
-    """Like `check_ranges`, for a bind parameter that stands beside `<`, `<=`, `>` or `>=`."""
-    for name, value in params.items():
-        if isinstance(value, timedelta) and not formats.lossless:
-            parameter = f"@{re.escape(name)}"
-            if re.search(rf"[<>]=?\s*{parameter}\b|{parameter}\s*[<>]", text):
-                report_unordered(_about_durations(f"@{name}"), is_error=writes(text))
+            raise ConfigurationError(
+                f"{path!r} is compared with bytes, whose base64 form has no order: store hex digits instead"
+            )
 
 
 def _bounds(filter: Any, path: str = "", depth: int = 0) -> Iterator[_Bound]:
@@ -59,17 +44,3 @@ def _bounds(filter: Any, path: str = "", depth: int = 0) -> Iterator[_Bound]:
             yield from _bounds(operand, path, depth + 1)
         elif name not in ("$eq", "$ne", "$has"):
             yield from _bounds(operand, f"{path}.{name}" if path else name, depth + 1)
-
-
-def _about_durations(name: str) -> str:
-    return (
-        f"{name!r} is compared as a duration, but this client stores durations as text, where 'PT9S' follows 'PT120S': "
-        "store them with themis.connect, or as total_seconds()"
-    )
-
-
-def report_unordered(problem: str, *, is_error: bool) -> None:
-    """Raise ConfigurationError for a comparison that would be wrong, or warn of it."""
-    if is_error:
-        raise ConfigurationError(problem)
-    warn_caller(UserWarning(problem))

@@ -13,7 +13,7 @@ restores it. If all are backed off, the one that is due first is used. *Down* is
 such a node is used only when no other of its kind is available.
 
 An *unverified* endpoint appears only in the topology and has not yet reported the seeds' cluster ID. It receives
-nothing but that probe (`themis.endpoint_verification`). If the seeds report no cluster ID, as before 0.2, all
+nothing but that probe (`themis.endpoint_verification`). If the seeds report no cluster ID, all
 advertised endpoints are trusted.
 """
 
@@ -94,6 +94,8 @@ class Router:
         self._epoch_seen = -1
         self._load_at = clock()
         self.stalls = StallDetector(clock)
+        self.refusal: str | None = None
+        """Why calls fail, while the cluster has a node that is too old."""
 
     # Topology
 
@@ -119,7 +121,7 @@ class Router:
         return self._table is not None and len(self._table.view.nodes) > 1
 
     def install(self, view: TopologyView, source: Endpoint | None = None) -> bool:
-        """Install a topology unless its epoch is older. Returns True if it was installed.
+        """Install a topology unless its epoch is older or it is refused. Returns True if it was installed.
 
         Where leaders differ, the higher term wins, whichever topology is newer. `source` is the endpoint that sent it.
         If a seed reports a different cluster ID than before, the router switches to that cluster.
@@ -135,6 +137,10 @@ class Router:
             elif is_another:
                 return False
             if not is_another and self._table is not None and view.epoch < self._table.view.epoch:
+                return False
+            self.refusal = view.refusal()
+            if self.refusal is not None:
+                self._table = None  # each call loads the topology again, and so notices the upgrade
                 return False
             self._leaders.update(places.claim for places in view.shards.values())
             self._table = self._build_table(view)

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from typing import Any, Protocol, TypeAlias, cast
 
 from themis.errors import ConfigurationError
-from themis.formats import ValueFormats
 
 __all__ = ["SchemaProvider", "Shape", "to_json_schema"]
 
@@ -23,14 +22,14 @@ Shape: TypeAlias = Mapping[str, Any] | SchemaProvider
 """A JSON Schema, or a class that has one."""
 
 
-def to_json_schema(given: Shape, formats: ValueFormats | None = None) -> dict[str, Any]:
-    """Return the JSON Schema of a dict or a provider class, whose durations follow the client's formats."""
+def to_json_schema(given: Shape) -> dict[str, Any]:
+    """Return the JSON Schema of a dict or a provider class, with durations as numbers of seconds."""
     if isinstance(given, Mapping):
         return dict(given)
     describe = getattr(given, "model_json_schema", None)
     if not callable(describe):
         raise ConfigurationError("a schema must be a JSON Schema dict or a class that provides one, such as pydantic's")
-    return cast("dict[str, Any]", _with_seconds(describe()) if formats and formats.lossless else describe())
+    return cast("dict[str, Any]", _with_seconds(describe()))
 
 
 def _with_seconds(schema: Any) -> Any:
@@ -44,7 +43,7 @@ def _with_seconds(schema: Any) -> Any:
             "duration"
         ]
     else:
-        parts, is_duration = {**schema, "type": ["number", "string"]}, True  # older clients store strings
+        parts, is_duration = {**schema, "type": ["number", "string"]}, True  # stored documents may have the older form
     if is_duration and isinstance(parts.get("default"), str):
         del parts["default"]  # the server would store that text
     return parts

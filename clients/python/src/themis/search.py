@@ -1,4 +1,4 @@
-"""The search of a `connect` handle: its options, its result, and its flow."""
+"""The search of a collection handle: its options, its result, and its flow."""
 
 from __future__ import annotations
 
@@ -15,14 +15,12 @@ from themis.call_options import ReadSettings
 from themis.calls import decode_body
 from themis.core import OPERATION, perform
 from themis.declared_fields import declared_fields
-from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, FieldPaths, Filter
 from themis.document_type import DocumentT
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.flow import Flow
-from themis.formats import warn_caller
 from themis.json_codec import decode_document
-from themis.query_result import QueryWarning
+from themis.query_result import QueryWarning, emit_warnings
 
 __all__ = ["FacetCount", "SearchHit", "SearchResult"]
 
@@ -138,9 +136,7 @@ class _Response(msgspec.Struct):
     facets: dict[str, list[FacetCount]] = {}
 
 
-def search_documents(
-    documents: DocumentQueries, codec: DocumentCodec, query: str, options: SearchSettings
-) -> Flow[SearchResult[Any]]:
+def search_documents(documents: DocumentQueries, query: str, options: SearchSettings) -> Flow[SearchResult[Any]]:
     """Search, and name the facets and highlights as the caller does. Raises TypeError for an unknown option."""
     if unknown := sorted(options.keys() - SearchSettings.__optional_keys__):
         raise TypeError(f"unknown option {unknown[0]!r}: use {', '.join(sorted(SearchSettings.__optional_keys__))}")
@@ -148,6 +144,7 @@ def search_documents(
     facets, fields = _paths(members.get("facets")), members.get("fields")
     if fields is not None and not isinstance(fields, Mapping):
         members["fields"] = dict.fromkeys(_paths(fields), 1)
+    codec = documents.codec
     stored = codec.fields.paths
     members |= {"facets": stored(facets), "vector_field": stored(members.get("vector_field"))}
     try:
@@ -155,8 +152,7 @@ def search_documents(
     except (CollectionNotFound, NamespaceNotFound):
         return SearchResult([], 0, {path: [] for path in facets}, "", {})
     found = decode_body(reply, _Response, documents.core.float_hook)
-    for warning in found.warnings:
-        warn_caller(QueryWarning(warning.code, warning.message))
+    emit_warnings([QueryWarning(warning.code, warning.message) for warning in found.warnings])
     names = {field.stored_name: field.name for field in declared_fields(codec.kind)}
     names |= {stored(path): path for path in _paths(members.get("fields"))}
     float_hook = codec.reading(documents.core).float_hook

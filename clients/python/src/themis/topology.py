@@ -6,7 +6,8 @@ leaders are only claims, because leadership changes without a new epoch: `themis
 
 from __future__ import annotations
 
-from typing import NamedTuple
+import re
+from typing import Final, NamedTuple
 
 import msgspec
 
@@ -17,6 +18,8 @@ from themis.transport.message import Endpoint
 
 __all__ = ["NodeInfo", "ShardNodes", "TopologyView"]
 
+_RELEASE_MIN: Final = (0, 7)
+_RELEASE: Final = re.compile(r"([0-9]{1,9})\.([0-9]{1,9})")
 _decoder = msgspec.json.Decoder(Topology)
 
 
@@ -50,7 +53,6 @@ class TopologyView:
         "cluster_id",
         "epoch",
         "etag",
-        "honors_query_keys",
         "nodes",
         "shards",
         "table_id",
@@ -66,7 +68,6 @@ class TopologyView:
         self._by_id = {node.node_id: _node_info(node) for node in topology.nodes}
         self.nodes: tuple[NodeInfo, ...] = tuple(self._by_id.values())
         self.table_id = None if topology.token_table is None else topology.token_table.id
-        self.honors_query_keys = self.table_id is not None  # both began with release 0.4
         self._table: TokenTable = self._read_table(topology, held)
         self.shards = {shard.shard_id: self._shard_nodes(shard) for shard in topology.shards}
         unlisted = [shard_id for shard_id in self._table.shard_ids() if shard_id not in self.shards]
@@ -88,6 +89,17 @@ class TopologyView:
         if held is None or held.table_id != sent.id:
             raise ValueError("it omits a token table that this client does not have")
         return held._table
+
+    def refusal(self) -> str | None:
+        """Return why this SDK cannot use the cluster; None if it can. A version that does not parse passes."""
+        for node in self.topology.nodes:
+            release = _RELEASE.match(node.version)
+            if release is not None and (int(release[1]), int(release[2])) < _RELEASE_MIN:
+                return (
+                    f"node {node.node_id} runs ThemisDB {node.version}, but this SDK needs "
+                    f"{_RELEASE_MIN[0]}.{_RELEASE_MIN[1]} or later: upgrade the cluster, or use an SDK of its release"
+                )
+        return None
 
     def shard_of(self, key_hash: int) -> str:
         """The shard that owns a hash."""

@@ -11,10 +11,10 @@ again only if it certainly wrote nothing.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Any, Final, Literal, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 from uuid import uuid4
 from weakref import ref
 
@@ -26,7 +26,7 @@ from themis.calls import decode_body, key_header
 from themis.core import OPERATION, Call, Core, perform
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, UpdateOperators
-from themis.documents import encode_for, split_address
+from themis.documents import split_address
 from themis.edges import is_edge
 from themis.entities import IfMatch
 from themis.errors import (
@@ -37,8 +37,6 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
-from themis.fetched_keys import fetched_key, is_changed_copy
-from themis.filters import ArrayMatching
 from themis.flow import Flow
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
@@ -48,9 +46,7 @@ from themis.options import STRONG, check_choice
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, generate_key, primary_key_of
 from themis.pydantic_models import is_model
-from themis.query_result import Rows
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, local_error
-from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 
 __all__ = ["STILL_RUNNING", "Attempt", "CollectionRef"]
@@ -67,7 +63,7 @@ _begun: Final[ContextVar[tuple[ref[Attempt], ...]]] = ContextVar("themis_transac
 
 
 class CollectionRef(NamedTuple):
-    """A collection as the caller named it. Without a model, that is looked up."""
+    """A collection as the caller named it. `model` is the one that the caller wants if the commit creates it."""
 
     model: Model | None
     namespace: str
@@ -87,7 +83,7 @@ class Attempt:
         core: Core,
         *,
         read_only: bool,
-        cascades: CascadeTiming | None = None,
+        cascades: CascadeTiming,
         is_managed: bool = False,
         token: str | None = None,
     ) -> None:
@@ -96,8 +92,7 @@ class Attempt:
                 "a transaction cannot honor query_idempotency_key, because each attempt needs a key of its own: "
                 "use a client without it"
             )
-        if cascades is not None:
-            check_choice(cascades, "option cascades", ("immediate", "deferred"))
+        check_choice(cascades, "option cascades", ("immediate", "deferred"))
         self.core = core
         self.is_managed = is_managed
         self.duration_s = 0.0
@@ -105,7 +100,8 @@ class Attempt:
         self._read_only = read_only
         self._token = token
         self._conflict: TransactionConflict | None = None
-        self._state: Literal["new", "open", "ended"] = "new"
+        self._is_entered = False
+        self.has_ended = False
         self._buffer = TransactionBuffer(cascades)
         self._models: dict[CollectionRef, Model] = {}
         self._with_edges: set[CollectionRef] = set()
@@ -113,21 +109,26 @@ class Attempt:
         self._calls_running = 0
         self._commit_error: ThemisError | None = None
 
-    def begin(self) -> None:
-        """Open the attempt. Raises ConfigurationError inside another transaction of the same client."""
-        if self._state != "new":
+    def enter(self) -> None:
+        """Begin a block. Raises ConfigurationError inside another transaction of the same client."""
+        if self._is_entered or self.has_ended:
             raise TransactionEnded("a transaction can be entered only once: call transaction() again")
-        outer = [attempt for each in _begun.get() if (attempt := each()) is not None and attempt._state == "open"]
+        outer = [attempt for each in _begun.get() if (attempt := each()) is not None and not attempt.has_ended]
         # Copies from `with_options` share the router.
         if any(attempt.core.router is self.core.router for attempt in outer):
             raise ConfigurationError("transactions cannot be nested: pass the open transaction on instead")
         _begun.set(tuple([ref(attempt) for attempt in (*outer, self)]))
-        self._state = "open"
+        self._is_entered = True
 
     def end(self) -> None:
         """Refuse all further reads and writes."""
-        if self._state != "ended":
-            self._state, self.duration_s = "ended", self.core.clock() - self._began
+        if not self.has_ended:
+            self.has_ended, self.duration_s = True, self.core.clock() - self._began
+
+    def check_open(self) -> None:
+        """Raise TransactionEnded after the commit or the rollback."""
+        if self.has_ended:
+            raise TransactionEnded("the transaction has ended: use it only inside its function or `with` block")
 
     @property
     def holds_token(self) -> bool:
@@ -139,14 +140,10 @@ class Attempt:
         """Whether the next read opens the snapshot, so that no other may run beside it."""
         return self._read_only and self._token is None
 
-    def query(self, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
-        """Run a statement. No other call may run beside it."""
-        return self._statement(lambda core, send: queries.query(core, text, params, send))
-
     def by_filter(
         self,
         collection: CollectionRef,
-        kind: type[Any] | DocumentCodec | None,
+        codec: DocumentCodec,
         operation: Callable[[DocumentQueries], Flow[_T]],
         *,
         writes: bool = False,
@@ -155,20 +152,19 @@ class Attempt:
 
         def statement(core: Core, send: queries.Sender) -> Flow[_T]:
             return operation(
-                DocumentQueries(core, collection.namespace, collection.name, kind, send=send, in_transaction=True)
+                DocumentQueries(core, collection.namespace, collection.name, codec, send=send, in_transaction=True)
             )
 
-        return self._statement(statement, writes=writes)
+        return self.statement(statement, writes=writes)
 
     def update(
         self,
         collection: CollectionRef,
-        kind: type[Any] | DocumentCodec | None,
+        codec: DocumentCodec,
         key: EntityKey,
         operators: UpdateOperators,
         if_match: IfMatch | None,
         upsert: bool,
-        array_matching: ArrayMatching | None = None,
     ) -> Flow[Any]:
         """Run `update` as a statement."""
 
@@ -176,11 +172,12 @@ class Attempt:
             if upsert and documents.creates_edge(operators):
                 yield from self._expect_edges(collection)
             where = yield from self._address(collection, key)
-            return (yield from documents.matching(array_matching).update(where, operators, if_match, upsert))
+            return (yield from documents.update(where, operators, if_match, upsert))
 
-        return self.by_filter(collection, kind, operation, writes=True)
+        return self.by_filter(collection, codec, operation, writes=True)
 
-    def _statement(self, statement: Callable[[Core, queries.Sender], Flow[_T]], *, writes: bool = False) -> Flow[_T]:
+    def statement(self, statement: Callable[[Core, queries.Sender], Flow[_T]], *, writes: bool = False) -> Flow[_T]:
+        """Run a statement. No other call may run beside it."""
         with self._call(writes=writes):
             buffer, token = (None, (yield from self._snapshot())) if self._read_only else (self._buffer, self._token)
             try:
@@ -191,57 +188,31 @@ class Attempt:
 
     # Reading
 
-    def get(
-        self,
-        collection: CollectionRef,
-        key: EntityKey,
-        kind: type[_T] | DocumentCodec | None,
-        *,
-        by_typed_handle: bool = False,
-    ) -> Flow[dict[str, Any] | _T | None]:
+    def get(self, collection: CollectionRef, key: EntityKey, codec: DocumentCodec) -> Flow[Any]:
         """A new copy of the document; None if there is none."""
         with self._call():
             where = yield from self._address(collection, key)
             source = yield from self._load(where)
-        return self._decode(source, where, kind, by_typed_handle or self.core.options.fill_keys)
+        return self._decode(source, where, codec)
 
-    def exists(self, collection: CollectionRef, key: EntityKey) -> Flow[bool]:
-        """Whether there is such an entity."""
-        with self._call():
-            where = yield from self._address(collection, key)
-            return (yield from self._document(where)) is not None
-
-    def batch_get(
-        self, collection: CollectionRef, given: Sequence[EntityKey], kind: type[Any] | DocumentCodec | None = None
-    ) -> Flow[list[Any]]:
+    def batch_get(self, collection: CollectionRef, given: Sequence[EntityKey], codec: DocumentCodec) -> Flow[list[Any]]:
         """The documents in input order. Those not yet known are read as one batch."""
         with self._call():
             keys = yield from self._keys(collection)
             wanted = list(map((yield from keys.resolver(self.core, given, None)), given))
             source = yield from self._load_all(wanted)
-        return [self._decode(source, where, kind, fill_keys=True) for where in wanted]
+        return [self._decode(source, where, codec) for where in wanted]
 
     # Writing
 
-    def put(
-        self,
-        collection: CollectionRef,
-        key: EntityKey,
-        data: Document,
-        if_match: IfMatch | None,
-        if_none_match: Literal["*"] | None,
-    ) -> Flow[str]:
-        """Buffer a put, and return the key."""
-        if if_none_match not in (None, "*"):
-            raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
+    def put(self, collection: CollectionRef, key: EntityKey, data: Document, if_match: IfMatch | None) -> Flow[str]:
+        """Buffer a put of a document without system attributes, and return the key."""
         with self._call(writes=True):
-            if self.core.options.formats.lossless and is_edge(data):
+            if is_edge(data):
                 yield from self._expect_edges(collection)
             where = yield from self._address(collection, key)
-            document = self._encode(where, data)
+            document = encode_document(data)
             yield from self._require_version(where, if_match)
-            if if_none_match is not None and (yield from self._is_taken(where)):
-                raise self._precondition_failed(where, "already exists")
             yield from self._validate_patch(where)
             self._buffer.put(where, document)
             return where.key
@@ -249,13 +220,11 @@ class Attempt:
     def insert(self, collection: CollectionRef, data: Document, *, replaces: bool = False) -> Flow[str]:
         """Buffer the creation of an entity, and return its key. With `replaces`, the key may be taken."""
         with self._call(writes=True):
-            if self.core.options.formats.lossless and is_edge(data):
+            if is_edge(data):
                 yield from self._expect_edges(collection)
-            keys, formats = (yield from self._keys(collection)), self.core.options.formats
-            where, rest = split_address(data, keys, formats)
-            document = encode_document(rest, formats=formats)
-            if where is not None and is_changed_copy(data, keys.prefix) and (yield from self._is_taken(where)):
-                where = None  # a copy
+            keys = yield from self._keys(collection)
+            where, rest = split_address(data, keys)
+            document = encode_document(rest)
             if where is None and (schema := (yield from self._schema(collection))) is not None and schema.primary_key:
                 generated = yield from generate_key(self.core, collection.namespace, msgspec.Raw(document), schema)
                 if (key := generated or primary_key_of(msgspec.Raw(document), schema)) is not None:
@@ -276,11 +245,11 @@ class Attempt:
         with self._call(writes=True):
             where = yield from self._address(collection, key)
             if not isinstance(changes, ModelPatch) and is_model(changes):
-                changes = ModelPatch.of(changes, self.core.options.formats)
+                changes = ModelPatch.of(changes)
             yield from self._require_version(where, if_match)
             patch: bytes | None
             if not isinstance(changes, ModelPatch):
-                patch = self._encode(where, changes)
+                patch = encode_document(changes)
             elif (patch := changes.as_merge_patch()) is None:
                 if (current := (yield from self._document(where))) is not None:
                     self._buffer.put(where, changes.apply(current))
@@ -289,14 +258,6 @@ class Attempt:
             while not self._buffer.patch(where, patch):
                 yield from self._read(where.urn)
             return where.key
-
-    def delete(self, collection: CollectionRef, key: EntityKey, if_match: IfMatch | None) -> Flow[None]:
-        """Buffer a delete."""
-        with self._call(writes=True):
-            where = yield from self._address(collection, key)
-            yield from self._require_version(where, if_match)
-            yield from self._validate_patch(where)
-            self._buffer.delete(where)
 
     def delete_existing(
         self, collection: CollectionRef, given: Sequence[EntityKey], if_match: IfMatch | None
@@ -326,7 +287,8 @@ class Attempt:
         if not (buffer.has_writes or buffer.may_be_inconsistent or (operations and not self.is_managed)):
             return
         try:
-            yield from self._commit(operations)
+            mode = buffer.mode
+            yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
         except ThemisError as error:
             self._commit_error = error
             self._forget_models(error)
@@ -362,7 +324,7 @@ class Attempt:
         checks = self._buffer.checks()
         try:
             for start in range(0, len(checks) or 1, CHECKS_MAX):
-                yield from self._send(checks[start : start + CHECKS_MAX], key_header(self.core, None))
+                yield from self._send(checks[start : start + CHECKS_MAX])
         except ThemisError as failure:
             if isinstance(failure, TransactionConflict) or (
                 isinstance(failure, ApiError) and failure.code == "lock_timeout"
@@ -371,20 +333,7 @@ class Attempt:
             error.add_note(f"The transaction's reads may have been inconsistent; validating them failed: {failure}")
         return None
 
-    def _commit(self, operations: list[Operation]) -> Flow[None]:
-        key, mode = key_header(self.core, None), self._buffer.mode
-        try:
-            yield from self._send(self._buffer.steps() if mode in ("sequential", "auto") else operations, key, mode)
-        except ApiError as error:
-            if mode is None or self._buffer.cascades == "immediate" or not _refuses_modes(error):
-                raise
-        else:
-            return
-        yield from self._send(operations, key)  # older nodes get the net writes, which cascade at the commit
-
-    def _send(
-        self, operations: list[Operation], key: Mapping[str, str], mode: str | None = None
-    ) -> Flow[TransactionResponse]:
+    def _send(self, operations: list[Operation], mode: str | None = None) -> Flow[TransactionResponse]:
         body: dict[str, object] = {} if mode is None else {"mode": mode}
         body["operations"] = [msgspec.Raw(operation.encoded) for operation in operations]
         if mode != "preview":
@@ -392,6 +341,7 @@ class Attempt:
                 body["reads"] = list(self._buffer.statement_reads)
             if self._token is not None:
                 body["token"], self._token = self._token, None  # the request releases it
+        key = key_header(self.core, None)
         call = Call(
             _COMMIT,
             _COMMIT.path,
@@ -416,10 +366,7 @@ class Attempt:
 
     @contextmanager
     def _call(self, *, writes: bool = False) -> Generator[None]:
-        if self._state == "new":
-            raise ConfigurationError("the transaction has not begun: use it in a `with` statement")
-        if self._state == "ended":
-            raise TransactionEnded("the transaction has ended: use it only inside its function or `with` block")
+        self.check_open()
         if writes and self._read_only:
             raise ConfigurationError("a read-only transaction cannot write: run it without read_only")
         self._calls_running += 1
@@ -437,9 +384,10 @@ class Attempt:
             self.core.models.clear()
 
     def _keys(self, collection: CollectionRef) -> Flow[CollectionKeys]:
-        model = collection.model or self._models.get(collection)
+        model = self._models.get(collection)
         if model is None:
-            found = yield from find_model(self.core, collection.namespace, collection.name, None, None)
+            wanted, namespace, name = collection
+            found = yield from find_model(self.core, namespace, name, None, None, wanted or "document")
             model = self._models.setdefault(collection, found)
         return keys_in(model, collection.namespace, collection.name, may_have_primary_key=True)
 
@@ -462,28 +410,11 @@ class Attempt:
         keys = yield from self._keys(collection)
         return (yield from keys.resolver(self.core, [key], None))(key)
 
-    def _encode(self, where: Address, data: Document) -> bytes:
-        formats = self.core.options.formats
-        if isinstance(data, Mapping) and fetched_key(data) is None:  # a conflicting key fails here, not at the commit
-            data = msgspec.Raw(encode_document(data, formats=formats))
-        return encode_for(data, where, formats)
-
-    def _decode(
-        self, source: TransactionBuffer, where: Address, kind: type[_T] | DocumentCodec | None, fill_keys: bool | None
-    ) -> dict[str, Any] | _T | None:
+    def _decode(self, source: TransactionBuffer, where: Address, codec: DocumentCodec) -> Any:
         if (document := source.document(where)) is None:
             return None
-        if kind is None:
-            return decode_document(document, self.core.float_hook)
-        typed: _T
-        if isinstance(kind, DocumentCodec):
-            stored = decode_document(document, kind.reading(self.core).float_hook)
-            typed = kind.decode_entity(stored, where.key, source.version(where.urn))
-            return typed
-        typed = decoder_of(kind).decode_entity(
-            document, where.label, where.urn.prefix.text, where.key, source.version(where.urn), fill_keys
-        )
-        return typed
+        stored = decode_document(document, codec.reading(self.core).float_hook)
+        return codec.decode_entity(stored, where.key, source.version(where.urn))
 
     def _read(self, urn: Urn) -> Flow[None]:
         self._buffer.check_room_to_read(1)
@@ -532,16 +463,12 @@ class Attempt:
         buffer = self._buffer
         if (yield from self._document(where)) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
             try:
-                preview = yield from self._send(buffer.steps(), key_header(self.core, None), "preview")
-                removed = {Urn.parse(str(item.urn)): item.version for item in preview.items}
-                if removed and where.urn not in removed and buffer.cascades is None:
-                    return True  # taken under either timing, so the choice stays open
-                for urn, version in removed.items():
-                    buffer.record_cascade(urn, version)
+                preview = yield from self._send(buffer.steps(), "preview")
             except ApiError as error:
-                if not _refuses_modes(error):
-                    self._commit_error = error  # the commit would fail in the same way
-                    raise
+                self._commit_error = error  # the commit would fail in the same way
+                raise
+            for item in preview.items:
+                buffer.record_cascade(Urn.parse(str(item.urn)), item.version)
             buffer.may_hide_cascades = False
         return buffer.document(where) is not None
 
@@ -567,7 +494,3 @@ class Attempt:
         return local_error(
             412, "precondition_failed", "Precondition failed", f"{where.label} {reason}.", version=version
         )
-
-
-def _refuses_modes(error: ApiError) -> bool:
-    return error.code == "invalid_body" and ("member 'mode'" in error.detail or error.problem.get("pointer") == "/mode")

@@ -72,22 +72,19 @@ class TransactionBuffer:
         "_cached",
         "_depends_on_order",
         "_has_delete",
+        "_is_deferred",
         "_names",
         "_reads",
         "_step_bytes",
         "_steps",
         "_writes",
-        "_writes_after_delete",
-        "cascades",
         "may_hide_cascades",
         "read_count",
         "statement_reads",
     )
 
-    def __init__(self, cascades: CascadeTiming | None = None) -> None:
-        self.cascades: CascadeTiming | None = cascades
-        """If the caller chose none, it becomes immediate once the transaction can have observed a cascade."""
-        self._writes_after_delete = False
+    def __init__(self, cascades: CascadeTiming = "immediate") -> None:
+        self._is_deferred = cascades == "deferred"
         self._reads: dict[Urn, _Read] = {}
         self._writes: dict[Urn, _Write] = {}
         self._bytes = 0
@@ -134,7 +131,6 @@ class TransactionBuffer:
         if reads is not None:
             self.statement_reads[reads] = None
         self.read_count = read_count
-        self.cascades = self.cascades or "immediate"
 
     def record_statement_writes(self, given: Sequence[StatementWrite]) -> None:
         """Add all writes of a statement, or raise TooLarge."""
@@ -145,7 +141,6 @@ class TransactionBuffer:
 
     def record_cascade(self, urn: Urn, version: int) -> None:
         """Record that the steps so far remove an entity, provided that it keeps its version."""
-        self.cascades = "immediate"
         self._reads[urn] = _Read(self._reads.get(urn, _Read(version, None)).version, None)
         if urn in self._writes:
             self._bytes -= len(self._writes[urn].body)
@@ -211,14 +206,14 @@ class TransactionBuffer:
         return [self._operation(urn, write) for urn, write in self._writes.items()] + checks
 
     @property
-    def mode(self) -> Literal["sequential", "auto", "collapsed"] | None:
-        """The mode of the commit: `steps` are sent as sequential or auto, `operations` otherwise."""
-        if not self._depends_on_order or self.cascades == "deferred":
+    def mode(self) -> Literal["sequential", "collapsed"] | None:
+        """The mode of the commit: `steps` are sent as sequential, `operations` otherwise."""
+        if not self._depends_on_order or self._is_deferred:
             return None
         count = len(self._steps) + len(self._reads.keys() - self._writes.keys())
         if count > _OPERATIONS_MAX or self._step_bytes > BYTES_MAX:
             return "collapsed"
-        return "auto" if self.cascades is None and self._writes_after_delete else "sequential"
+        return "sequential"
 
     def steps(self) -> list[Operation]:
         """Every write in the order made, then a check for each entity that was only read."""
@@ -227,7 +222,7 @@ class TransactionBuffer:
 
     def writes(self) -> tuple[str | None, list[Operation]]:
         """The writes that a statement must see: the name of those that a node has cached, and the others."""
-        if self.cascades == "deferred" and self._depends_on_order:
+        if self._is_deferred and self._depends_on_order:
             deletes_last = sorted(self._writes.items(), key=lambda each: each[1].op == "delete")
             return None, [self._operation(urn, write) for urn, write in deletes_last]
         if len(self._steps) > _OPERATIONS_MAX or self._step_bytes > BYTES_MAX:
@@ -297,8 +292,7 @@ class TransactionBuffer:
         if len(self._steps) <= _OPERATIONS_MAX and self._step_bytes <= BYTES_MAX:
             self._steps.append((urn, step))
         self._step_bytes += len(step.body)
-        self.may_hide_cascades |= step.op == "delete" and self.cascades != "deferred"
-        self._writes_after_delete |= self._has_delete and step.op != "delete"
+        self.may_hide_cascades |= step.op == "delete" and not self._is_deferred
         self._has_delete |= step.op == "delete"
         if (self._has_delete and self._step_bytes > 0) or (step.op == "patch" and earlier is not None):
             self._depends_on_order = True

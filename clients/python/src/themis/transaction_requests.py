@@ -11,7 +11,7 @@ from themis import queries
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
 from themis.calls import decode_body
 from themis.core import OPERATION, Call, Core, Reply, perform
-from themis.errors import ApiError, ConfigurationError, ThemisError
+from themis.errors import ApiError, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger
 from themis.options import STRONG
@@ -67,7 +67,7 @@ def run_statement(
             plain, operation=_QUERY, target=_QUERY.path, body=msgspec.json.encode(body), key_hash=route
         )
         try:
-            reply = yield from _perform(core, call, "a query in a transaction")
+            reply = yield from perform(core, call)
         except ApiError as error:
             if buffer is not None:
                 if error.code == "write_set_unknown" and "write_set" in body:
@@ -92,7 +92,7 @@ def run_statement(
 def open_snapshot(core: Core) -> Flow[str]:
     """Begin a read-only transaction, and return its token."""
     call = _call(core, "beginTransaction", TransactionBegin(read_only=True), core.options.timeout_s)
-    reply = yield from _perform(core, call, "a read-only transaction")
+    reply = yield from perform(core, call)
     token = decode_body(reply, TransactionHandle).token
     if token is None:
         raise reply.malformed("it has no token")
@@ -135,12 +135,3 @@ def _call(core: Core, operation_id: str, body: msgspec.Struct, timeout_s: float)
     return Call(
         operation, operation.path, timeout_s, headers, msgspec.json.encode(body), namespace=core.options.namespace
     )
-
-
-def _perform(core: Core, call: Call, feature: str) -> Flow[Reply]:
-    try:
-        return (yield from perform(core, call))
-    except ApiError as error:
-        if error.code == "route_not_found":
-            raise ConfigurationError(f"{feature} needs ThemisDB 0.5 or later: upgrade every node") from error
-        raise

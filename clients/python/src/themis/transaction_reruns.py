@@ -36,14 +36,14 @@ class RerunPolicy:
         max_elapsed_s: float | None,
         *,
         read_only: bool,
-        cascades: CascadeTiming | None,
+        cascades: CascadeTiming,
     ) -> None:
         if max_attempts is not None and not max_attempts >= 1:
             raise ConfigurationError(f"max_attempts must be at least 1, not {max_attempts!r}")
         allowed_s = core.options.timeout_s if max_elapsed_s is None else check_timeout(max_elapsed_s, "max_elapsed")
         self._core = core
         self._read_only = read_only
-        self._cascades: CascadeTiming | None = cascades
+        self._cascades: CascadeTiming = cascades
         self._attempts_max = max_attempts
         self._deadline = core.clock() + allowed_s
         self._attempts = 0

@@ -1,31 +1,43 @@
-"""Orders the concurrent calls of an async transaction, and finds those that nobody has awaited."""
+"""Orders the calls of a transaction, and finds those of an async one that nobody has awaited."""
 
 from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Awaitable, Callable, Coroutine, Iterable
+import threading
+from collections.abc import Callable, Coroutine, Iterable
 from functools import wraps
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from themis.errors import ConfigurationError
-from themis.flow import Flow
+from themis.flow import AsyncRunner, Flow, Runner
 from themis.transaction_attempt import STILL_RUNNING, Attempt
 
-__all__ = ["AsyncRunner", "CallScheduler"]
+__all__ = ["AsyncCallScheduler", "CallScheduler"]
 
 _T = TypeVar("_T")
 
 
-class AsyncRunner(Protocol):
-    """Runs flows."""
-
-    def __call__(self, flow: Flow[_T], /) -> Awaitable[_T]:
-        """Run one to its end."""
-        ...
-
-
 class CallScheduler:
+    """Runs one call at a time. A blocking call has ended when it returns, so there is nothing to track."""
+
+    def __init__(self, run: Runner, attempt: Attempt) -> None:
+        self._run = run
+        self._turn = threading.RLock()
+
+    def run(self, flow: Flow[_T], *, is_statement: bool = False) -> _T:
+        """Run a call in its turn."""
+        with self._turn:
+            return self._run(flow)
+
+    def track_methods(self, owner: object, names: Iterable[str]) -> None:
+        """Do nothing."""
+
+    def check_all_awaited(self) -> None:
+        """Do nothing."""
+
+
+class AsyncCallScheduler:
     """Calls by key overlap. A statement runs alone, because it reads and changes the whole write buffer."""
 
     def __init__(self, run: AsyncRunner, attempt: Attempt) -> None:
@@ -58,18 +70,14 @@ class CallScheduler:
             self._overlapping.discard(ended)
             ended.set_result(None)
 
-    def track(self, call: Coroutine[Any, Any, _T]) -> Coroutine[Any, Any, _T]:
-        """Remember a call that must be awaited before the commit, and return it."""
-        self._tracked.append(call)
-        return call
-
     def track_methods(self, owner: object, names: Iterable[str]) -> None:
         """Track every call of an object's async methods, which cannot do so themselves unless they are awaited."""
 
         def tracking(method: Callable[..., Coroutine[Any, Any, Any]]) -> Callable[..., Coroutine[Any, Any, Any]]:
             @wraps(method)
             def call(*args: Any, **kwargs: Any) -> Coroutine[Any, Any, Any]:
-                return self.track(method(*args, **kwargs))
+                self._tracked.append(method(*args, **kwargs))
+                return self._tracked[-1]
 
             return call
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import time, timedelta
 from functools import lru_cache
 from typing import Any, Final, get_args, get_origin, get_type_hints
 
@@ -11,14 +12,17 @@ from msgspec import inspect
 
 from themis.declared_fields import declared_fields
 from themis.errors import ConfigurationError, EncodingError
-from themis.fetched_keys import mark_fetched
-from themis.precise_times import duration_of
+from themis.exact_float import parse_float
+from themis.precise_times import duration_of, with_nanoseconds
 from themis.pydantic_models import ModelDecoder, is_model
-from themis.standard_types import bytes_of_buffer, from_json_value
+from themis.standard_types import RealDateTypes, bytes_of_buffer, from_json_value
 
-__all__ = ["SYSTEM_ATTRIBUTES", "TypedDecoder", "convert_document", "decoder_of"]
+__all__ = ["SYSTEM_ATTRIBUTES", "TypedDecoder", "decoder_of"]
 
 SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
+_DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
+_FINE_FRACTION: Final = b".0000000"
+_LONG_NUMBER: Final = b"0" * 16
 _decode_exactly: Final = msgspec.json.Decoder(float_hook=msgspec.Raw).decode
 
 
@@ -42,18 +46,12 @@ class TypedDecoder:
         except TypeError as error:
             raise ConfigurationError(f"documents cannot be decoded as {kind!r}: {error}") from error
         fields = {field.stored_name: field for field in declared_fields(kind)}
-        self._requires_key = "_key" in fields and fields["_key"].is_required
         self._revision_type = int if "_rev" in fields and fields["_rev"].type in (int, int | None) else str
 
-    def decode_entity(
-        self, body: bytes, what: str, prefix: str, key: str, version: int | None, fill_keys: bool | None
-    ) -> Any:
-        """Decode a document read by key, and fill its `_key` and `_rev`.
-
-        `prefix` begins the URNs of its collection, and `fill_keys` is the client's option.
-        """
+    def decode_entity(self, body: bytes, what: str, key: str, version: int | None) -> Any:
+        """Decode a document read by key, and fill its `_key` and `_rev`."""
         filled: dict[str, Any] = {}
-        if "_key" in self._names and (fill_keys is not False or self._requires_key):
+        if "_key" in self._names:
             filled["_key"] = key
         if "_rev" in self._names and version:
             filled["_rev"] = self._revision_type(version)
@@ -61,22 +59,22 @@ class TypedDecoder:
             return self.decode(body, what)
         members = body.lstrip()[1:].lstrip()
         separator = b"" if members.startswith(b"}") else b","
-        document = self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what)
-        if "_key" in filled and fill_keys is None and not self._requires_key:
-            mark_fetched(document, prefix)
-        return document
+        return self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what)
 
     def decode(self, body: bytes, what: str) -> Any:
         """Decode JSON. Raises EncodingError, naming `what`, on a mismatch."""
         try:
-            return self._decode(body)
+            decoded = self._decode(body)
         except ValueError as error:
             # The errors of both msgspec and pydantic are ValueErrors.
             raise EncodingError(f"{what} is not a valid {self._name}: {error}") from error
+        shape = body.translate(_DIGITS)
+        has_many_digits = _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"")
+        return _restore(decoded, _decode_exactly(body)) if has_many_digits else decoded
 
-    def convert(self, row: dict[str, Any], collection: str, version: int | None = None) -> Any:
+    def convert(self, row: dict[str, Any], collection: str) -> Any:
         """Decode a row whose fractions were left encoded, exactly as `get` would."""
-        if "_rev" in self._names and (revision := version or row.get("_rev")):
+        if "_rev" in self._names and (revision := row.get("_rev")):
             row = {**row, "_rev": self._revision_type(revision)}
         return self.decode(msgspec.json.encode(self._declared(row)), f"{collection}/{row['_key']}")
 
@@ -103,15 +101,6 @@ class TypedDecoder:
 
 
 decoder_of: Final[Callable[[Any], TypedDecoder]] = lru_cache(maxsize=1024)(TypedDecoder)
-
-
-def convert_document(
-    document: dict[str, Any] | None, kind: type[Any] | None, collection: str, key: str, version: int | None = None
-) -> Any:
-    """Decode a document whose fractions were left encoded. Without a type or a document, return it unchanged."""
-    if kind is None or document is None:
-        return document
-    return decoder_of(kind).convert({"_key": key, **document}, collection, version)
 
 
 def _contains_model(kind: Any, outer: tuple[Any, ...] = ()) -> bool:
@@ -164,4 +153,29 @@ def _adapted(info: inspect.Type, value: Any) -> Any:
             and (data := bytes_of_buffer(value)) is not None
         ):
             return data
+    return value
+
+
+def _restore(value: Any, stored: Any) -> Any:
+    """Give a decoded value the digits that Python's types have rounded, so that writing it back changes nothing."""
+    kind = value.__class__
+    if kind is float and stored.__class__ in (int, msgspec.Raw):
+        exact = parse_float(f"{stored}.0" if stored.__class__ is int else bytes(stored).decode())
+        return exact if exact == value else value
+    if kind in (RealDateTypes.DATETIME, time, timedelta):
+        return with_nanoseconds(value, stored)
+    if kind in (list, tuple) and stored.__class__ is list and len(value) == len(stored):
+        return value.__class__(map(_restore, value, stored))
+    if stored.__class__ is not dict:
+        return value
+    if kind is dict:
+        return {name: _restore(member, stored.get(str(name))) for name, member in value.items()}
+    assign = msgspec.structs.force_setattr if hasattr(kind, "__struct_fields__") else object.__setattr__
+    for field in declared_fields(kind):
+        if field.stored_name in stored and field.name in getattr(kind, "model_fields", (field.name,)):
+            member = getattr(value, field.name, None)
+            if (restored := _restore(member, stored[field.stored_name])) is not member:
+                assign(value, field.name, restored)
+    if is_model(value) and value.model_extra:
+        value.model_extra.update(_restore(value.model_extra, stored))
     return value

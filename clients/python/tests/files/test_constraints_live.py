@@ -70,7 +70,7 @@ def test_the_first_row_gets_a_unique_value(way: str, themis: Themis, db: ThemisC
 def test_put_many_keeps_the_order_of_rows_with_and_without_keys(db: ThemisClient) -> None:
     create(db, "t", "after", primary_key=["id"])
     rows = [{"id": n, "after": n - 1 if n else None, **({"_key": str(n)} if n % 2 else {})} for n in range(40)]
-    assert db.collection("t").put_many(rows).written == 40
+    assert db.collection("t").put_many(rows) == 40
 
 
 def test_merged_and_new_rows_take_unique_values_in_order(themis: Themis, db: ThemisClient) -> None:

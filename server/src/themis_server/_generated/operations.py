@@ -28,7 +28,7 @@ class Param:
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One operation: what server and SDK have to know about it, besides the models.
+    """One operation: what the server has to know about it, besides the models.
 
     `routing`: `urn` goes to the leader of the shard of the URN (of each item's URN in a batch), `any` to any node,
     `all` is gathered from all shards by whichever node is asked, `leader` changes metadata and is forwarded by

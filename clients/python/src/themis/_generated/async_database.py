@@ -15,7 +15,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
 from themis import frames, queries
-from themis._generated.admin import AsyncAdmin
+from themis._generated.async_admin import AsyncAdmin
 from themis.call_options import (
     FeedSettings,
     QuerySettings,
@@ -25,12 +25,11 @@ from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.async_client import AsyncThemisClient
 from themis.core import Core
 from themis._generated.async_database_transaction import AsyncDatabaseTransaction
-from themis.document_codec import DocumentCodec
+from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis.options import Consistency, IdempotencyKey
 from themis.query_result import Plan, Rows, emit_warnings
 from themis.row_stream import AsyncRowStream
-from themis.transaction import reject_generator
 
 if TYPE_CHECKING:
     import pandas
@@ -65,7 +64,7 @@ class AsyncDatabase:
 
     @property
     def client(self) -> AsyncThemisClient:
-        """The client underneath, with the same connections and encoding: for URNs, and batches with conditions."""
+        """The client underneath, on the same connections: for URNs, and batches with conditions."""
         return self._client
 
     @overload
@@ -216,13 +215,8 @@ class AsyncDatabase:
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        reject_generator(function)
         return await self._client.run_transaction(
-            lambda transaction: function(AsyncDatabaseTransaction(transaction)),
-            read_only=read_only,
-            max_attempts=max_attempts,
-            max_elapsed=max_elapsed,
-            cascades="immediate",
+            function, read_only=read_only, max_attempts=max_attempts, max_elapsed=max_elapsed
         )
 
     async def next_value(
@@ -233,9 +227,7 @@ class AsyncDatabase:
 
     def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> AsyncChangeFeed:
         """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
-        return AsyncChangeFeed(
-            ChangeReader(self._client._core, collections, codec=DocumentCodec(None), **options), self._run
-        )
+        return AsyncChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
 
     def with_options(
         self,

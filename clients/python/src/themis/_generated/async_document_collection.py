@@ -1,4 +1,4 @@
-"""A collection of a `AsyncDatabase`.
+"""The handle to a collection.
 
 Generated from its sync twin by `python -m tools.codegen`: do not edit.
 """
@@ -9,14 +9,16 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 from __future__ import annotations
 
 from collections.abc import AsyncIterable
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
-from typing import Any, Generic, Unpack, overload
+from typing import Any, Generic, TypeVar, Unpack, overload
 
 from themis import batch, entities, patches
+from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
+from themis.arguments import read_options
 from themis.arrays import Array
+from themis.bulk_writes import async_items_of, async_put_all
 from themis.call_options import (
     UNCONDITIONAL,
     Condition,
@@ -34,27 +36,29 @@ from themis.call_options import (
     receipt_of,
     revision_of,
 )
+from themis.calls import timeout_of
 from themis.changes import AsyncChangeFeed, ChangeReader
-from themis.async_client import AsyncThemisClient
-from themis.collection import async_items_of
+from themis.collection_model import ModelDetector
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.document_type import DocumentT
 from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.filters import Projection, SortOrder
-from themis.formats import LOSSLESS
+from themis.flow import Flow
 from themis.json_codec import Document
-from themis.keys import EntityKey
+from themis.keys import CollectionKeys, EntityKey
 from themis.options import Consistency, IdempotencyKey
 from themis.page import Page
-from themis.points import Points, Tags
+from themis.points import Points, Tags, append
 from themis.provisioning import ensure_collection, has_expressions
 from themis.put_many import Documents
 from themis.row_stream import AsyncRowStream
 from themis.search import SearchResult, SearchSettings, search_documents
 
 __all__ = ["AsyncDocumentCollection"]
+
+_T = TypeVar("_T")
 
 
 class AsyncDocumentCollection(Generic[DocumentT]):
@@ -65,17 +69,18 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     PreconditionFailed if the document has changed.
     """
 
-    def __init__(self, client: AsyncThemisClient, name: str, kind: type[Any] | None) -> None:
-        self._handle = client.collection(name)
+    def __init__(self, client: AsyncOperationMethods, name: str, kind: type[Any] | None) -> None:
+        self._client = client
+        self._name = name
+        self._model = ModelDetector(client._core, name)
         self._codec = DocumentCodec(kind, name)
         self._core = self._codec.reading(client._core)
         self._run = client._run
-        self._run_by_key = self._handle._run
 
     @property
     def name(self) -> str:
         """The collection's name."""
-        return self._handle.name
+        return self._name
 
     async def get(self, key: EntityKey, **options: Unpack[ReadSettings]) -> DocumentT | None:
         """Return a document, or None if there is none."""
@@ -133,9 +138,8 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         Raises:
             PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        items = (self._codec.encode_item(item) async for item in async_items_of(documents, LOSSLESS))
-        result = await self._handle.put_many(items, timeout=timeout)
-        return result.written
+        items = (self._codec.encode_item(item) async for item in async_items_of(documents))
+        return await async_put_all(self._run, self._core, self._name, self._model, items, timeout)
 
     async def patch(
         self,
@@ -187,8 +191,9 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         timeout: float | None = None,
     ) -> bool:
         """Delete a document, and return whether it existed."""
-        result = await self._handle.delete(
-            key, if_match=revision_of(if_match), idempotency_key=idempotency_key, timeout=timeout
+        revision = revision_of(if_match)
+        result = await self._run_by_key(
+            lambda keys: entities.delete(self._core, keys.reference(key), revision, idempotency_key, timeout), key
         )
         return result is not None
 
@@ -197,7 +202,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     ) -> int:
         """Delete documents by key, and return how many existed. This is not atomic. Raises BatchError."""
         entries = [(key, None) for key in key_list(keys, "delete_where")]
-        result = await self._handle.batch_delete(entries, idempotency_key=idempotency_key, timeout=timeout)
+        result = await self._run_by_key(
+            lambda within: batch.batch_delete(self._core, within, entries, idempotency_key, timeout),
+            entries[0][0] if entries else None,
+        )
         result.raise_for_errors()
         return len(result.ok)
 
@@ -287,7 +295,12 @@ class AsyncDocumentCollection(Generic[DocumentT]):
 
     async def count(self, filter: Filter | None = None, **options: Unpack[ReadSettings]) -> int:
         """Return the number of matching documents."""
-        return await self._handle.count(self._codec.fields.filter(filter), **options)
+        if filter is not None:
+            return await self._run(self._queries(**options).count(filter))
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            found = await self._client.count_collection(self._name, **options)
+            return found.count
+        return 0
 
     def iterate(
         self, filter: Filter | None = None, *, sort: SortOrder | None = None, **options: Unpack[ReadSettings]
@@ -332,12 +345,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         ]
         settings = self._with_stored_names(options, "stored")
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return await self._handle.create_index(names, wait=True, **settings)
-        has_edges = "_from" in names or "_to" in names
-        await self._run(
-            ensure_collection(self._core, self.name, "graph" if has_edges else "document", options.get("timeout"))
-        )
-        return await self._handle.create_index(names, wait=True, **settings)
+            return await self._client.create_index(self._name, names, wait=True, **settings)
+        model = self._core.options.model or ("graph" if "_from" in names or "_to" in names else "document")
+        await self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
+        return await self._client.create_index(self._name, names, wait=True, **settings)
 
     async def search(self, query: str = "", **options: Unpack[SearchSettings]) -> SearchResult[DocumentT]:
         """Return a page of the best matches for what a user typed, with their total, facets and highlights.
@@ -347,7 +358,7 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
         """
         documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
-        return await self._run(search_documents(documents, self._codec, query, options))
+        return await self._run(search_documents(documents, query, options))
 
     async def vector_search(
         self,
@@ -358,13 +369,16 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     ) -> list[DocumentMatch[DocumentT]]:
         """Return the matching documents nearest to a vector."""
         settings = self._with_stored_names(options, "attribute", "text_attribute", "text_attributes")
+        stored_filter = self._codec.fields.filter(filter)
         matches: list[VectorMatch] = []
         with suppress(CollectionNotFound, NamespaceNotFound):
-            matches = await self._handle.vector_search(embedding, top_k, self._codec.fields.filter(filter), **settings)
+            matches = await self._client.vector_search(
+                embedding, top_k, stored_filter, collection=self._name, **settings
+            )
         scores = {match.key or match.uuid: match.score for match in matches}
         # The search leaves out the vectors. A document may have stopped matching since then.
         documents = self._queries(timeout=options.get("timeout"), consistency="strong")
-        found = await self._run(documents.find_by_keys(list(scores), self._codec.fields.filter(filter)))
+        found = await self._run(documents.find_by_keys(list(scores), stored_filter))
         return [
             DocumentMatch(key, score, self._codec.decode(found[key])) for key, score in scores.items() if key in found
         ]
@@ -374,13 +388,15 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     ) -> list[str]:
         """Follow this collection's edges from a vertex such as `airports/JFK`. Returns vertex IDs, nearest first."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return await self._handle.graph_traverse(start, max_depth, ids=True, **options)
+            return await self._client.graph_traverse(start, max_depth, self._name, ids=True, **options)
         return []
 
     async def graph_paths(self, start: str, target: str, **options: Unpack[PathSettings]) -> list[DocumentPath]:
         """Return the shortest path between two vertices along this collection's edges, or the `k` shortest."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            paths = await self._handle.graph_paths(start, target, **self._with_stored_names(options, "weight"))
+            paths = await self._client.graph_paths(
+                start, target, edge_type=self._name, **self._with_stored_names(options, "weight")
+            )
             return [
                 DocumentPath(path.node_ids or path.nodes, path.edge_ids or path.edges, path.weight) for path in paths
             ]
@@ -390,12 +406,12 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         self, points: Points, *, tags: Tags = None, unit: TimeUnit | None = None, timeout: float | None = None
     ) -> int:
         """Append rows such as `[{"time": now, "usage": 12.5}]`, or columns, to time series. Returns their number."""
-        return await self._handle.append_points(points, tags=tags, unit=unit, timeout=timeout)
+        return await self._run(append(self._core, self._name, points, tags, unit, None, timeout))
 
     async def query_points(self, **options: Unpack[PointSettings]) -> list[SeriesFound]:
         """Return the points of the series that match `tags`: raw, or `aggregates` for each window of `every`."""
         with suppress(CollectionNotFound, NamespaceNotFound):
-            return await self._handle.query_points(**options)
+            return await self._client.query_points(self._name, **options)
         return []
 
     def _queries(
@@ -406,7 +422,20 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
     ) -> DocumentQueries:
-        return replace(self._handle._queries(timeout, consistency, max_lag_ms, idempotency_key=key), kind=self._codec)
+        """Return the operations by filter, with the options of one call."""
+        core = self._client._core
+        if (timeout, consistency, max_lag_ms) != (None, None, None):
+            core = core.with_options(
+                timeout_s=timeout_of(core, timeout),
+                has_default_timeout=core.options.has_default_timeout and timeout is None,
+                read=read_options(core, consistency, max_lag_ms),
+            )
+        return DocumentQueries(core, core.options.namespace, self._name, self._codec, key)
+
+    async def _run_by_key(
+        self, call: Callable[[CollectionKeys], Flow[_T]], key: object = None, *, edges: bool = False
+    ) -> _T:
+        return await self._run(self._model.call(call, key, edges=edges))
 
     def _decode(self, entity: entities.Entity[Any]) -> DocumentT:
         document: DocumentT = self._codec.decode_entity(entity.doc, entity.key, entity.version)
@@ -416,4 +445,4 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         return {name: self._codec.fields.paths(value) if name in paths else value for name, value in options.items()}
 
     def __repr__(self) -> str:
-        return f"<AsyncDocumentCollection {self.name!r} namespace={self._handle.namespace!r}>"
+        return f"<AsyncDocumentCollection {self.name!r} namespace={self._core.options.namespace!r}>"

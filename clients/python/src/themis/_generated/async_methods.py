@@ -18,7 +18,6 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
-    ArrayMatching,
     AuditPage,
     AuditVerification,
     Caller,
@@ -146,162 +145,21 @@ from themis._generated.models import (
     VersionInfo,
 )
 from collections.abc import Sequence
-from typing import Any, cast
+from typing import Any, Literal, cast
 from themis.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import AsyncMethods
 from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis.points import resolve_collection_arguments, decode_series
-from themis.provisioning import has_expressions, or_existing, until_converted, until_ready
+from themis.provisioning import or_existing, until_converted, until_ready
 from themis.schemas import Shape, to_json_schema
 from themis.arguments import encode_filter, encode_values, namespace_of, read_options, resolve_alias
 
-__all__ = ["AsyncOperationMethods"]
+__all__ = ["AsyncAdminMethods", "AsyncOperationMethods"]
 
 
-class AsyncOperationMethods(AsyncMethods):
-    """What takes one operation."""
-
-    async def search(
-        self,
-        collection: str,
-        query: str,
-        *,
-        fields: dict[str, Any] | None = None,
-        analyzer: str | None = None,
-        operator: SearchOperator | None = None,
-        typos: bool | None = None,
-        prefix: bool | None = None,
-        synonyms: list[list[str]] | None = None,
-        stop_words: list[str] | Array | None = None,
-        filter: dict[str, Any] | None = None,
-        array_matching: ArrayMatching | None = None,
-        facets: list[str] | Array | None = None,
-        facet_limit: int | None = None,
-        highlight: bool | None = None,
-        vector: list[float] | Array | None = None,
-        vector_field: str | None = None,
-        vector_weight: float | None = None,
-        metric: VectorMetric | None = None,
-        candidates: int | None = None,
-        limit: int | None = None,
-        offset: int | None = None,
-        consistency: ReadLevel | None = None,
-        max_lag_ms: int | None = None,
-        namespace: str | None = None,
-        timeout: float | None = None,
-    ) -> SearchResponse:
-        """Search a collection for what a user typed.
-
-        Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
-        completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
-        runs as one AQL statement, which the response includes. It needs release 0.7.
-
-        Args:
-            collection: The collection.
-            query: What the user typed: up to 1,024 words, `"quoted phrases"` that are required, and `-words` that are
-                excluded. A blank query matches every document that passes the filter.
-            fields: The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16.
-                Default: the attributes of the collection's full-text index, or else the string columns of its schema.
-            analyzer: The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else
-                `text_en`.
-            operator: Whether a match needs any word or all. Default: or.
-            typos: Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true.
-            prefix: Whether the last word may be incomplete, unless a space follows it. Default: true.
-            synonyms: Groups of equivalent words or phrases.
-            stop_words: Words of the query to ignore.
-            filter: The conditions, as for `find`. Default: all documents.
-            array_matching: How the filter matches arrays. Default: elements.
-            facets: The paths whose values to count among all matches. An array counts once for each distinct element.
-            facet_limit: The number of most frequent values of each facet. Default: 10.
-            highlight: Whether each hit has the fragments of its fields that match. Default: false.
-            vector: A vector to rank by similarity as well. With a blank query, it alone ranks.
-            vector_field: The path that has the vectors. Default: `embedding`.
-            vector_weight: The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
-            metric: The similarity metric. Default: cosine.
-            candidates: With `vector`, how many of the best documents of each ranking are matches. All pages of a search
-                need the same value. Default: 50, or `limit` if that is more.
-            limit: The size of the page. Default: 10.
-            offset: The number of hits before the page. Default: 0.
-            consistency: The read consistency level. Default: the `query_consistency` of the namespace.
-            max_lag_ms: With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: The query was cancelled.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "search",
-                SearchResponse,
-                timeout,
-                body=SearchRequest(
-                    collection=check_name(collection, "collection"),
-                    query=query,
-                    fields=fields,
-                    analyzer=analyzer,
-                    operator=None if operator is None else check_choice(operator, "operator", ("or", "and")),
-                    typos=typos,
-                    prefix=prefix,
-                    synonyms=synonyms,
-                    stop_words=None if stop_words is None else as_builtin(stop_words),
-                    filter=None if filter is None else encode_filter(self._core, filter, "filter"),
-                    array_matching=None
-                    if array_matching is None
-                    else check_choice(array_matching, "array_matching", ("elements", "whole", "checked")),
-                    facets=None if facets is None else as_builtin(facets),
-                    facet_limit=facet_limit,
-                    highlight=highlight,
-                    vector=None if vector is None else as_builtin(vector),
-                    vector_field=vector_field,
-                    vector_weight=vector_weight,
-                    metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
-                    candidates=candidates,
-                    limit=limit,
-                    offset=offset,
-                    consistency=None
-                    if consistency is None
-                    else check_choice(consistency, "consistency", ("strong", "bounded", "eventual", "snapshot")),
-                    max_lag_ms=max_lag_ms,
-                    namespace=namespace_of(self._core, namespace),
-                ),
-            )
-        )
-
-    async def next_value(
-        self,
-        sequence: str,
-        *,
-        namespace: str | None = None,
-        idempotency_key: IdempotencyKey = None,
-        timeout: float | None = None,
-    ) -> int:
-        """Return the next number of a sequence.
-
-        A sequence starts at 1 on first use. Each number is returned once, and is greater than all that were returned
-        before the call. A transaction that aborts does not give its numbers back.
-
-        Args:
-            sequence: The name of the sequence.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
-                was changed.
-        """
-        answer = await self._run(
-            call_operation(
-                self._core,
-                "nextValue",
-                SequenceValue,
-                timeout,
-                path={"namespace": namespace_of(self._core, namespace), "sequence": check_name(sequence, "sequence")},
-                key=idempotency_key,
-            )
-        )
-        return answer.value
+class AsyncAdminMethods(AsyncMethods):
+    """The operations that `db.admin` has under the same names."""
 
     async def list_namespaces(self, *, timeout: float | None = None) -> list[Namespace]:
         """List the namespaces.
@@ -928,7 +786,7 @@ class AsyncOperationMethods(AsyncMethods):
                         analyzer=analyzer,
                         scope=None if scope is None else check_choice(scope, "scope", ("local", "global")),
                         where=where,
-                        expressions=has_expressions(expressions, fields),
+                        expressions=expressions,
                     ),
                     key=idempotency_key,
                 ),
@@ -1154,7 +1012,7 @@ class AsyncOperationMethods(AsyncMethods):
                     "collection": check_name(collection, "collection"),
                 },
                 body=CollectionSchemaChange(
-                    schema=to_json_schema(schema, self._core.options.formats),
+                    schema=to_json_schema(schema),
                     primary_key=None if primary_key is None else as_builtin(primary_key),
                     checks=checks,
                     generated=generated,
@@ -1202,37 +1060,6 @@ class AsyncOperationMethods(AsyncMethods):
             )
         )
         return answer.dropped
-
-    async def count_collection(
-        self,
-        name: str,
-        *,
-        namespace: str | None = None,
-        consistency: Consistency | None = None,
-        max_lag_ms: int | None = None,
-        timeout: float | None = None,
-    ) -> CollectionCount:
-        """Count the entities of a collection.
-
-        Returns the total and the count per shard. Shards are read at slightly different moments.
-
-        Args:
-            name: The name of the collection.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "countCollection",
-                CollectionCount,
-                timeout,
-                path={"namespace": namespace_of(self._core, namespace), "collection": check_name(name, "name")},
-                read=read_options(self._core, consistency, max_lag_ms),
-            )
-        )
 
     async def list_schema_changes(
         self, *, namespace: str | None = None, timeout: float | None = None
@@ -1521,7 +1348,7 @@ class AsyncOperationMethods(AsyncMethods):
                 body=QueryToSave(
                     query=query,
                     title=title,
-                    params=None if params is None else encode_values(self._core, params, "params"),
+                    params=None if params is None else encode_values(params, "params"),
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
@@ -1617,193 +1444,6 @@ class AsyncOperationMethods(AsyncMethods):
             )
         )
         return answer.dropped
-
-    async def graph_traverse(
-        self,
-        start_node: str,
-        max_depth: int | None = None,
-        edge_type: str | None = None,
-        *,
-        min_depth: int | None = None,
-        direction: EdgeDirection | None = None,
-        limit: int | None = None,
-        ids: bool | None = None,
-        namespace: str | None = None,
-        timeout: float | None = None,
-    ) -> list[str]:
-        """Find the entities reachable from an entity.
-
-        Follows edges from `start` and returns each entity reached once, nearest first, excluding the start. Missing
-        entities are omitted, but the traversal continues through them.
-
-        Args:
-            start_node: The entity to begin at: its URN, or its collection and key as in `airports/JFK`.
-            max_depth: The maximum depth in edges. Default: 3.
-            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
-            min_depth: The minimum depth in edges. Default: 1.
-            direction: How edges are followed. Default: outbound.
-            limit: The maximum number of entities. Default: all; more than 100,000 is an error.
-            ids: Whether to return ids such as `airports/JFK` instead of URNs. Default: false.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: The query was cancelled.
-        """
-        answer = await self._run(
-            call_operation(
-                self._core,
-                "graphTraverse",
-                GraphNodes,
-                timeout,
-                body=GraphTraversal(
-                    start=start_node,
-                    max_depth=max_depth,
-                    edge_type=None if edge_type is None else check_name(edge_type, "edge_type"),
-                    min_depth=min_depth,
-                    direction=None
-                    if direction is None
-                    else check_choice(direction, "direction", ("outbound", "inbound", "any")),
-                    limit=limit,
-                    ids=ids,
-                    namespace=namespace_of(self._core, namespace),
-                ),
-            )
-        )
-        return answer.nodes
-
-    async def graph_paths(
-        self,
-        start: str,
-        target: str,
-        *,
-        k: int | None = None,
-        weight: str | None = None,
-        edge_type: str | None = None,
-        direction: EdgeDirection | None = None,
-        namespace: str | None = None,
-        timeout: float | None = None,
-    ) -> list[GraphPath]:
-        """Find paths between two entities.
-
-        Returns the shortest path from `start` to `target`, or the `k` shortest, best first; no path visits an entity
-        twice. With `weight`, paths are ranked by the sum of that edge attribute. Paths through missing entities are
-        omitted.
-
-        Args:
-            start: Where the paths begin: a URN, or a collection and a key as in `airports/JFK`.
-            target: Where they end, likewise.
-            k: The maximum number of paths. Default: 1.
-            weight: The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of
-                edges is minimized.
-            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
-            direction: How edges are followed. Default: outbound.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: The query was cancelled.
-        """
-        answer = await self._run(
-            call_operation(
-                self._core,
-                "graphPaths",
-                GraphPathList,
-                timeout,
-                body=GraphPathSearch(
-                    start=start,
-                    target=target,
-                    k=k,
-                    weight=weight,
-                    edge_type=None if edge_type is None else check_name(edge_type, "edge_type"),
-                    direction=None
-                    if direction is None
-                    else check_choice(direction, "direction", ("outbound", "inbound", "any")),
-                    namespace=namespace_of(self._core, namespace),
-                ),
-            )
-        )
-        return answer.paths
-
-    async def vector_search(
-        self,
-        embedding: list[float] | Array,
-        top_k: int | None = None,
-        metadata_filter: dict[str, Any] | None = None,
-        *,
-        collection: str | None = None,
-        attribute: str | None = None,
-        metric: VectorMetric | None = None,
-        recall: float | None = None,
-        text: str | None = None,
-        text_attribute: str | None = None,
-        analyzer: str | None = None,
-        text_attributes: list[str] | Array | None = None,
-        array_matching: ArrayMatching | None = None,
-        namespace: str | None = None,
-        timeout: float | None = None,
-    ) -> list[VectorMatch]:
-        """Find the nearest neighbors of a vector.
-
-        Returns up to `k` documents that match `filter` and whose vectors are nearest to `embedding`. The search sees
-        every earlier write, and skips entities without a vector of this dimension. In large collections it is
-        approximate: see `recall`. If documents exist but none has a vector of this dimension in `attribute`, it fails
-        with `invalid_body`.
-
-        Args:
-            embedding: The vector.
-            top_k: The maximum number of results. Default: 10.
-            metadata_filter: A metadata filter: values by name or path (`address.city`), or comparisons such as
-                `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges
-                match only values of the bound's type. `$and` and `$or` combine arrays of filters; `$not` negates a
-                filter or comparisons. At most 256 comparisons, nested 16 deep. The manual's page "Find and update"
-                lists further operators for arrays and strings.
-            collection: The collection to search. Default: all collections of model vector.
-            attribute: The attribute that has the vectors. Default: `embedding`.
-            metric: The similarity metric. Default: cosine.
-            recall: The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the
-                search is always exact.
-            text: A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the
-                score is the sum of 1 / (60 + rank) over both lists.
-            text_attribute: The attribute for the full-text search. Default: `text`.
-            analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
-            text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
-                are added.
-            array_matching: How the filter matches arrays. Default: elements.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-            QueryError: The query was cancelled.
-        """
-        answer = await self._run(
-            call_operation(
-                self._core,
-                "vectorSearch",
-                VectorMatches,
-                timeout,
-                body=VectorSearch(
-                    embedding=as_builtin(embedding),
-                    k=top_k,
-                    filter=None
-                    if metadata_filter is None
-                    else encode_filter(self._core, metadata_filter, "metadata_filter"),
-                    collection=None if collection is None else check_name(collection, "collection"),
-                    attribute=attribute,
-                    metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
-                    recall=recall,
-                    text=text,
-                    text_attribute=text_attribute,
-                    analyzer=analyzer,
-                    text_attributes=None if text_attributes is None else as_builtin(text_attributes),
-                    array_matching=None
-                    if array_matching is None
-                    else check_choice(array_matching, "array_matching", ("elements", "whole", "checked")),
-                    namespace=namespace_of(self._core, namespace),
-                ),
-            )
-        )
-        return answer.results
 
     async def downsample_points(
         self,
@@ -1980,79 +1620,6 @@ class AsyncOperationMethods(AsyncMethods):
         )
         return answer.dropped
 
-    async def query_points(
-        self,
-        *names: str,
-        collection: str | None = None,
-        tags: dict[str, Any] | None = None,
-        start: Any | None = None,
-        end: Any | None = None,
-        fields: list[str] | Array | None = None,
-        every: str | None = None,
-        aggregates: list[str] | Array | None = None,
-        fill: Any | None = None,
-        by: list[str] | Array | None = None,
-        zone: str | None = None,
-        unit: TimeUnit | None = None,
-        namespace: str | None = None,
-        timeout: float | None = None,
-    ) -> list[SeriesFound]:
-        """Read raw or aggregated time-series points.
-
-        Returns the points of all series that match `tags`, raw or with `aggregates` per window of `every`. The query
-        sees every earlier write.
-
-        Args:
-            *names: The collection, or its namespace and the collection.
-            collection: A collection of model timeseries.
-            tags: The tags that series must have, each with a string or an array of allowed strings. Default: all
-                series.
-            start: The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the
-                first point.
-            end: The exclusive end, in the same forms. By default all later points are included.
-            fields: The fields to return. Default: all.
-            every: The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole
-                range.
-            aggregates: The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
-                `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default:
-                raw points.
-            fill: The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look
-                beyond `from` and `to`. By default empty windows are omitted.
-            by: The tags to group series by; an empty array merges all series. Default: no grouping.
-            zone: The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
-            unit: The unit of numeric times in request and response. Default: ms.
-
-        Raises:
-            NamespaceNotFound: There is no namespace of this name.
-            CollectionNotFound: There is no collection of this name in the namespace.
-            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
-                model.
-        """
-        namespace, collection = resolve_collection_arguments(names, namespace, collection)
-        answer = await self._run(
-            call_operation(
-                self._core,
-                "queryPoints",
-                PointsFound,
-                timeout,
-                body=PointsQuery(
-                    collection=check_name(collection, "collection"),
-                    tags=tags,
-                    from_=start,
-                    to=end,
-                    fields=None if fields is None else as_builtin(fields),
-                    every=every,
-                    aggregates=None if aggregates is None else as_builtin(aggregates),
-                    fill=fill,
-                    by=None if by is None else as_builtin(by),
-                    zone=zone,
-                    unit=None if unit is None else check_choice(unit, "unit", ("s", "ms", "us", "ns")),
-                    namespace=namespace_of(self._core, namespace),
-                ),
-            )
-        )
-        return decode_series(answer.series)
-
     async def running_queries(self, *, timeout: float | None = None) -> QueryList:
         """List the running queries.
 
@@ -2125,7 +1692,7 @@ class AsyncOperationMethods(AsyncMethods):
                 timeout,
                 body=DetachedQueryRequest(
                     query=query,
-                    params=None if params is None else encode_values(self._core, params, "params"),
+                    params=None if params is None else encode_values(params, "params"),
                     namespace=namespace_of(self._core, namespace),
                     options=DetachedQueryOptions(
                         max_runtime_ms=max_runtime_ms,
@@ -2189,13 +1756,6 @@ class AsyncOperationMethods(AsyncMethods):
         """
         return await self._run(call_operation(self._core, "querySlow", QueryList, timeout))
 
-    async def query_language(self, *, timeout: float | None = None) -> QueryLanguage:
-        """Describe the query language.
-
-        The data that an editor needs for highlighting, completion and help, for this server's version of AQL.
-        """
-        return await self._run(call_operation(self._core, "queryLanguage", QueryLanguage, timeout))
-
     async def create_export(
         self,
         query: str,
@@ -2236,7 +1796,7 @@ class AsyncOperationMethods(AsyncMethods):
                 timeout,
                 body=ExportRequest(
                     query=query,
-                    params=None if params is None else encode_values(self._core, params, "params"),
+                    params=None if params is None else encode_values(params, "params"),
                     format=None if format is None else check_choice(format, "format", ("json", "ndjson", "csv")),
                     file_name=file_name,
                     separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
@@ -2665,352 +2225,12 @@ class AsyncOperationMethods(AsyncMethods):
         """
         return await self._run(call_operation(self._core, "getVersion", VersionInfo, timeout))
 
-    async def admin_topology(self, *, timeout: float | None = None) -> AdminTopology:
-        """List the shards for administration.
-
-        Returns each shard's primary, replicas, health, token ranges and key count. The list is wrapped in an object so
-        that members can be added. `unreachable` lists the nodes that are down; `key_count_known` is false if a shard's
-        keys could not be counted.
-        """
-        return await self._run(call_operation(self._core, "adminTopology", AdminTopology, timeout))
-
-    async def admin_metrics(
-        self,
-        *,
-        node_id: str | None = None,
-        span: str | None = None,
-        nodes: str | None = None,
-        timeout: float | None = None,
-    ) -> AdminMetrics:
-        """Get a node's metrics for a dashboard.
-
-        Returns short series for the last minutes and totals since startup, for the responding node or the one in
-        `node_id`. For monitoring use /metrics.
-
-        Args:
-            node_id: The node to report on. Default: the responding node.
-            span: Adds `history` for this many minutes, hours or days (`15m`, `6h`, `7d`). At most seven days are
-                retained.
-            nodes: With `all`, `history` covers all nodes, for `span` or else 15 minutes.
-
-        Raises:
-            NotFound: The cluster has no node of this id.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "adminMetrics",
-                AdminMetrics,
-                timeout,
-                query={
-                    "node_id": None if node_id is None else check_name(node_id, "node_id"),
-                    "span": None if span is None else check_text(span, "span", r"^[1-9][0-9]{0,4}[mhd]\Z"),
-                    "nodes": None if nodes is None else check_text(nodes, "nodes", r"^all\Z"),
-                },
-            )
-        )
-
-    async def admin_history(self, *, minutes: int = 15, timeout: float | None = None) -> AdminHistory:
-        """Get the metrics history of all nodes.
-
-        For charts without Prometheus. Each node retains its own metrics across restarts: every 5 seconds for 15
-        minutes, every minute for 6 hours and every 10 minutes for 7 days. The responding node collects the others';
-        `missing` lists those that do not respond in time.
-
-        Args:
-            minutes: How far to look back. The finest resolution that covers the span is used.
-        """
-        return await self._run(
-            call_operation(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes})
-        )
-
-    async def admin_status(self, *, timeout: float | None = None) -> ClusterStatus:
-        """Get the cluster status.
-
-        A summary of node and shard health and metadata availability. `findings` lists problems, most severe first, and
-        is empty if there are none.
-        """
-        return await self._run(call_operation(self._core, "adminStatus", ClusterStatus, timeout))
-
-    async def admin_nodes(self, *, timeout: float | None = None) -> ClusterNodeList:
-        """List the nodes.
-
-        Returns each node's location, health, replica and leader counts, and disk. All nodes are queried concurrently;
-        one that does not respond has `reachable: false` and its last reported values.
-        """
-        return await self._run(call_operation(self._core, "adminNodes", ClusterNodeList, timeout))
-
-    async def admin_node(self, node_id: str, *, timeout: float | None = None) -> ClusterNodeDetail:
-        """Describe a node.
-
-        Returns the node's `admin_nodes` entry and, if it responds, its own report: uptime, peer connections and
-        replicas.
-
-        Args:
-            node_id: The id of the node.
-
-        Raises:
-            NotFound: The cluster has no node of this id.
-        """
-        return await self._run(
-            call_operation(
-                self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")}
-            )
-        )
-
-    async def admin_remove_node(
-        self, node_id: str, *, force: bool = False, timeout: float | None = None
-    ) -> NodeRemoved:
-        """Remove a node from the cluster.
-
-        Removes the node from the topology permanently: the others reject it, and it can rejoin only with an empty data
-        directory. Without `force=true` the node must be drained. With it, its replicas are abandoned and rebuilt
-        elsewhere; use that for a permanently lost node. A node with a shard's only voter is never removed. Repeating
-        the request returns node_not_found.
-
-        Args:
-            node_id: The id of the node.
-            force: Whether to remove the node although it still holds replicas.
-
-        Raises:
-            NotFound: The cluster has no node of this id.
-            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
-                `detail` says which. Nothing was changed.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "adminRemoveNode",
-                NodeRemoved,
-                timeout,
-                path={"node_id": check_name(node_id, "node_id")},
-                query={"force": force or None},
-            )
-        )
-
-    async def admin_drain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
-        """Drain a node.
-
-        The node becomes `leaving`: it transfers its leaderships, and its replicas are rebuilt on other nodes, one at a
-        time per shard, and then removed. It keeps serving meanwhile. The request is idempotent and returns at once; the
-        node is drained when all `replicas` counts of `admin_node` are 0.
-
-        Args:
-            node_id: The id of the node.
-
-        Raises:
-            NotFound: The cluster has no node of this id.
-            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
-                `detail` says which. Nothing was changed.
-        """
-        return await self._run(
-            call_operation(
-                self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
-            )
-        )
-
-    async def admin_undrain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
-        """Cancel the draining of a node.
-
-        The node is `up` again and keeps its remaining replicas; rebalancing may move others back. The request is
-        idempotent.
-
-        Args:
-            node_id: The id of the node.
-
-        Raises:
-            NotFound: The cluster has no node of this id.
-        """
-        return await self._run(
-            call_operation(
-                self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
-            )
-        )
-
-    async def admin_shards(self, *, timeout: float | None = None) -> ClusterShardList:
-        """List the shards with their replicas.
-
-        Returns each shard's leader and the progress of its replicas. Only the leader knows that progress: if it does
-        not respond, `match` and `lag_entries` are missing. Unresponsive nodes are listed.
-        """
-        return await self._run(call_operation(self._core, "adminShards", ClusterShardList, timeout))
-
-    async def admin_shard(self, shard_id: str, *, timeout: float | None = None) -> ClusterShard:
-        """Describe a shard.
-
-        Returns the shard's `admin_shards` entry, querying only the nodes with a replica. A replica change is complete
-        when `settled` is true.
-
-        Args:
-            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
-
-        Raises:
-            NotFound: The topology has no shard of this id.
-        """
-        return await self._run(
-            call_operation(
-                self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")}
-            )
-        )
-
-    async def admin_transfer_leader(
-        self, shard_id: str, target: str | None = None, *, timeout: float | None = None
-    ) -> LeaderTransferred:
-        """Transfer the leadership of a shard.
-
-        Transfers it to `target`, or by default to the most current voter. The leader brings that node up to date and
-        triggers its election; writes pause briefly and none fails. Returns once the target leads, at once if it already
-        does. Automatic balancing may move the leader again.
-
-        Args:
-            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
-            target: The new leader. Default: the most current voter.
-
-        Raises:
-            NotFound: The cluster has no node of this id. The topology has no shard of this id.
-            Conflict: Leadership cannot be transferred to this node, or the transfer timed out; `detail` says why. The
-                leader is unchanged unless the shard has since elected another.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "adminTransferLeader",
-                LeaderTransferred,
-                timeout,
-                path={"shard_id": check_name(shard_id, "shard_id")},
-                body=LeaderTransfer(target=None if target is None else check_name(target, "target")),
-            )
-        )
-
-    async def admin_replace_replica(
-        self,
-        shard_id: str,
-        source: str,
-        target: str | None = None,
-        *,
-        force: bool = False,
-        timeout: float | None = None,
-    ) -> ShardChanged:
-        """Move a replica of a shard to another node.
-
-        The topology records the new placement at once, and the shard then applies it: a learner catches up on `target`,
-        the two swap roles in one step (joint consensus), and the replica on `source` is removed. Without `target` the
-        cluster chooses a node. The move is complete when `settled` of `admin_shard` is true. It has no effect if
-        `target` has already replaced `source`, and is rejected for a leaderless shard unless `force` is true.
-
-        Args:
-            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
-            source: The node that holds the replica now.
-            target: The target node. By default the cluster chooses.
-            force: Proceed even if the shard has no leader to copy the data; false by default. Only for a destroyed
-                node: data that only it has is lost when it is removed.
-
-        Raises:
-            NotFound: The cluster has no node of this id. The topology has no shard of this id.
-            Conflict: The requested replica placement is not possible; `detail` says why. Nothing was changed.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "adminReplaceReplica",
-                ShardChanged,
-                timeout,
-                path={"shard_id": check_name(shard_id, "shard_id")},
-                body=ReplicaReplacement(
-                    source=check_name(source, "source"),
-                    target=None if target is None else check_name(target, "target"),
-                    force=force or None,
-                ),
-            )
-        )
-
-    async def admin_set_replicas(self, replicas: int, *, timeout: float | None = None) -> ReplicasSet:
-        """Set the replication factor.
-
-        The cluster adds or removes replicas until each shard has this many voters, limited by the number of nodes.
-        Prefer odd numbers: four replicas tolerate no more failures than three. Returns at once; `unsettled` of
-        `admin_status` lists the shards still changing.
-
-        Args:
-            replicas: The desired number of voters per shard.
-        """
-        return await self._run(
-            call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
-        )
-
     async def get_login_methods(self, *, timeout: float | None = None) -> LoginMethods:
         """Describe how one can log in.
 
         For a login page. Passwords always work; `oidc` is present if the node has an `oidc.client_id`.
         """
         return await self._run(call_operation(self._core, "getLoginMethods", LoginMethods, timeout))
-
-    async def log_in(
-        self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
-    ) -> AccessTokenCreated:
-        """Log in with a password.
-
-        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong
-        passwords are limited per client address. A one-time password, such as that of a new cluster's `admin`, needs
-        `new_password`. An SDK client does not adopt the session: to use one, create the client with a user and a
-        password.
-
-        Args:
-            user: The name.
-            password: The password.
-            new_password: Replaces the password, which ends the earlier sessions. The request can be repeated.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "logIn",
-                AccessTokenCreated,
-                timeout,
-                body=Login(
-                    user=check_text(
-                        user,
-                        "user",
-                        r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
-                    ),
-                    password=password,
-                    new_password=new_password,
-                ),
-            )
-        )
-
-    async def log_in_with_oidc(
-        self, code: str, code_verifier: str, redirect_uri: str, *, timeout: float | None = None
-    ) -> OidcToken:
-        """Complete a login at the OIDC provider.
-
-        Exchanges an authorization code (PKCE with S256) for the provider's ID token, which then serves as a bearer
-        token until it expires. A code works once. The caller must have checked the `state` that came with it.
-
-        Args:
-            code: The authorization code.
-            code_verifier: What the code challenge was the hash of.
-            redirect_uri: As in the request.
-        """
-        return await self._run(
-            call_operation(
-                self._core,
-                "logInWithOidc",
-                OidcToken,
-                timeout,
-                body=OidcLogin(code=code, code_verifier=code_verifier, redirect_uri=redirect_uri),
-            )
-        )
-
-    async def log_out(self, *, timeout: float | None = None) -> str:
-        """End the session of this request.
-
-        Without a session, also with an API token, it returns token_not_found.
-
-        Raises:
-            NotFound: The caller manages no valid session or API token with this id.
-        """
-        answer = await self._run(call_operation(self._core, "logOut", AccessTokenRevoked, timeout))
-        return answer.revoked
 
     async def who_am_i(self, *, timeout: float | None = None) -> Caller:
         """Describe the caller and its rights.
@@ -3490,6 +2710,787 @@ class AsyncOperationMethods(AsyncMethods):
         return await self._run(
             call_operation(self._core, "verifyAuditLog", AuditVerification, timeout, query={"heads": heads})
         )
+
+
+class AsyncOperationMethods(AsyncAdminMethods):
+    """All operations."""
+
+    async def search(
+        self,
+        collection: str,
+        query: str,
+        *,
+        fields: dict[str, Any] | None = None,
+        analyzer: str | None = None,
+        operator: SearchOperator | None = None,
+        typos: bool | None = None,
+        prefix: bool | None = None,
+        synonyms: list[list[str]] | None = None,
+        stop_words: list[str] | Array | None = None,
+        filter: dict[str, Any] | None = None,
+        array_matching: Literal["elements", "whole"] | None = None,
+        facets: list[str] | Array | None = None,
+        facet_limit: int | None = None,
+        highlight: bool | None = None,
+        vector: list[float] | Array | None = None,
+        vector_field: str | None = None,
+        vector_weight: float | None = None,
+        metric: VectorMetric | None = None,
+        candidates: int | None = None,
+        limit: int | None = None,
+        offset: int | None = None,
+        consistency: ReadLevel | None = None,
+        max_lag_ms: int | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> SearchResponse:
+        """Search a collection for what a user typed.
+
+        Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
+        completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
+        runs as one AQL statement, which the response includes. It needs release 0.7.
+
+        Args:
+            collection: The collection.
+            query: What the user typed: up to 1,024 words, `"quoted phrases"` that are required, and `-words` that are
+                excluded. A blank query matches every document that passes the filter.
+            fields: The weight of each path to search, such as `{"title": 3, "reviews[*].text": 1}`; at most 16.
+                Default: the attributes of the collection's full-text index, or else the string columns of its schema.
+            analyzer: The analyzer, such as `text_de`. Default: that of the collection's full-text index, or else
+                `text_en`.
+            operator: Whether a match needs any word or all. Default: or.
+            typos: Whether a word of 4 letters may have one typo, and a word of 8 letters two. Default: true.
+            prefix: Whether the last word may be incomplete, unless a space follows it. Default: true.
+            synonyms: Groups of equivalent words or phrases.
+            stop_words: Words of the query to ignore.
+            filter: The conditions, as for `find`. Default: all documents.
+            array_matching: How the filter matches arrays. Default: elements.
+            facets: The paths whose values to count among all matches. An array counts once for each distinct element.
+            facet_limit: The number of most frequent values of each facet. Default: 10.
+            highlight: Whether each hit has the fragments of its fields that match. Default: false.
+            vector: A vector to rank by similarity as well. With a blank query, it alone ranks.
+            vector_field: The path that has the vectors. Default: `embedding`.
+            vector_weight: The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
+            metric: The similarity metric. Default: cosine.
+            candidates: With `vector`, how many of the best documents of each ranking are matches. All pages of a search
+                need the same value. Default: 50, or `limit` if that is more.
+            limit: The size of the page. Default: 10.
+            offset: The number of hits before the page. Default: 0.
+            consistency: The read consistency level. Default: the `query_consistency` of the namespace.
+            max_lag_ms: With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: The query was cancelled.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "search",
+                SearchResponse,
+                timeout,
+                body=SearchRequest(
+                    collection=check_name(collection, "collection"),
+                    query=query,
+                    fields=fields,
+                    analyzer=analyzer,
+                    operator=None if operator is None else check_choice(operator, "operator", ("or", "and")),
+                    typos=typos,
+                    prefix=prefix,
+                    synonyms=synonyms,
+                    stop_words=None if stop_words is None else as_builtin(stop_words),
+                    filter=None if filter is None else encode_filter(filter, "filter"),
+                    array_matching=None
+                    if array_matching is None
+                    else check_choice(array_matching, "array_matching", ("elements", "whole")),
+                    facets=None if facets is None else as_builtin(facets),
+                    facet_limit=facet_limit,
+                    highlight=highlight,
+                    vector=None if vector is None else as_builtin(vector),
+                    vector_field=vector_field,
+                    vector_weight=vector_weight,
+                    metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
+                    candidates=candidates,
+                    limit=limit,
+                    offset=offset,
+                    consistency=None
+                    if consistency is None
+                    else check_choice(consistency, "consistency", ("strong", "bounded", "eventual", "snapshot")),
+                    max_lag_ms=max_lag_ms,
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+
+    async def next_value(
+        self,
+        sequence: str,
+        *,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> int:
+        """Return the next number of a sequence.
+
+        A sequence starts at 1 on first use. Each number is returned once, and is greater than all that were returned
+        before the call. A transaction that aborts does not give its numbers back.
+
+        Args:
+            sequence: The name of the sequence.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
+                was changed.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "nextValue",
+                SequenceValue,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "sequence": check_name(sequence, "sequence")},
+                key=idempotency_key,
+            )
+        )
+        return answer.value
+
+    async def count_collection(
+        self,
+        name: str,
+        *,
+        namespace: str | None = None,
+        consistency: Consistency | None = None,
+        max_lag_ms: int | None = None,
+        timeout: float | None = None,
+    ) -> CollectionCount:
+        """Count the entities of a collection.
+
+        Returns the total and the count per shard. Shards are read at slightly different moments.
+
+        Args:
+            name: The name of the collection.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "countCollection",
+                CollectionCount,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "collection": check_name(name, "name")},
+                read=read_options(self._core, consistency, max_lag_ms),
+            )
+        )
+
+    async def graph_traverse(
+        self,
+        start_node: str,
+        max_depth: int | None = None,
+        edge_type: str | None = None,
+        *,
+        min_depth: int | None = None,
+        direction: EdgeDirection | None = None,
+        limit: int | None = None,
+        ids: bool | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> list[str]:
+        """Find the entities reachable from an entity.
+
+        Follows edges from `start` and returns each entity reached once, nearest first, excluding the start. Missing
+        entities are omitted, but the traversal continues through them.
+
+        Args:
+            start_node: The entity to begin at: its URN, or its collection and key as in `airports/JFK`.
+            max_depth: The maximum depth in edges. Default: 3.
+            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
+            min_depth: The minimum depth in edges. Default: 1.
+            direction: How edges are followed. Default: outbound.
+            limit: The maximum number of entities. Default: all; more than 100,000 is an error.
+            ids: Whether to return ids such as `airports/JFK` instead of URNs. Default: false.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: The query was cancelled.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "graphTraverse",
+                GraphNodes,
+                timeout,
+                body=GraphTraversal(
+                    start=start_node,
+                    max_depth=max_depth,
+                    edge_type=None if edge_type is None else check_name(edge_type, "edge_type"),
+                    min_depth=min_depth,
+                    direction=None
+                    if direction is None
+                    else check_choice(direction, "direction", ("outbound", "inbound", "any")),
+                    limit=limit,
+                    ids=ids,
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+        return answer.nodes
+
+    async def graph_paths(
+        self,
+        start: str,
+        target: str,
+        *,
+        k: int | None = None,
+        weight: str | None = None,
+        edge_type: str | None = None,
+        direction: EdgeDirection | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> list[GraphPath]:
+        """Find paths between two entities.
+
+        Returns the shortest path from `start` to `target`, or the `k` shortest, best first; no path visits an entity
+        twice. With `weight`, paths are ranked by the sum of that edge attribute. Paths through missing entities are
+        omitted.
+
+        Args:
+            start: Where the paths begin: a URN, or a collection and a key as in `airports/JFK`.
+            target: Where they end, likewise.
+            k: The maximum number of paths. Default: 1.
+            weight: The edge attribute whose sum is minimized; an edge without it weighs 1. By default the number of
+                edges is minimized.
+            edge_type: The collection of the edges to follow. Default: all collections of model graph in the namespace.
+            direction: How edges are followed. Default: outbound.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: The query was cancelled.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "graphPaths",
+                GraphPathList,
+                timeout,
+                body=GraphPathSearch(
+                    start=start,
+                    target=target,
+                    k=k,
+                    weight=weight,
+                    edge_type=None if edge_type is None else check_name(edge_type, "edge_type"),
+                    direction=None
+                    if direction is None
+                    else check_choice(direction, "direction", ("outbound", "inbound", "any")),
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+        return answer.paths
+
+    async def vector_search(
+        self,
+        embedding: list[float] | Array,
+        top_k: int | None = None,
+        metadata_filter: dict[str, Any] | None = None,
+        *,
+        collection: str | None = None,
+        attribute: str | None = None,
+        metric: VectorMetric | None = None,
+        recall: float | None = None,
+        text: str | None = None,
+        text_attribute: str | None = None,
+        analyzer: str | None = None,
+        text_attributes: list[str] | Array | None = None,
+        array_matching: Literal["elements", "whole"] | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> list[VectorMatch]:
+        """Find the nearest neighbors of a vector.
+
+        Returns up to `k` documents that match `filter` and whose vectors are nearest to `embedding`. The search sees
+        every earlier write, and skips entities without a vector of this dimension. In large collections it is
+        approximate: see `recall`. If documents exist but none has a vector of this dimension in `attribute`, it fails
+        with `invalid_body`.
+
+        Args:
+            embedding: The vector.
+            top_k: The maximum number of results. Default: 10.
+            metadata_filter: A metadata filter: values by name or path (`address.city`), or comparisons such as
+                `{"year": {"$gte": 2020}}` with `$eq`, `$ne`, `$gt`, `$gte`, `$lt`, `$lte`, `$in` and `$nin`. Ranges
+                match only values of the bound's type. `$and` and `$or` combine arrays of filters; `$not` negates a
+                filter or comparisons. At most 256 comparisons, nested 16 deep. The manual's page "Find and update"
+                lists further operators for arrays and strings.
+            collection: The collection to search. Default: all collections of model vector.
+            attribute: The attribute that has the vectors. Default: `embedding`.
+            metric: The similarity metric. Default: cosine.
+            recall: The target mean recall; 1 is exact. Default: 0.95. Up to some tens of thousands of vectors, the
+                search is always exact.
+            text: A full-text query for hybrid search. Vector and BM25 results are merged by reciprocal rank fusion: the
+                score is the sum of 1 / (60 + rank) over both lists.
+            text_attribute: The attribute for the full-text search. Default: `text`.
+            analyzer: The full-text analyzer, such as `text_de`. Default: `text_en`.
+            text_attributes: Several attributes for the full-text search, instead of `text_attribute`. Their BM25 scores
+                are added.
+            array_matching: How the filter matches arrays. Default: elements.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            QueryError: The query was cancelled.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "vectorSearch",
+                VectorMatches,
+                timeout,
+                body=VectorSearch(
+                    embedding=as_builtin(embedding),
+                    k=top_k,
+                    filter=None if metadata_filter is None else encode_filter(metadata_filter, "metadata_filter"),
+                    collection=None if collection is None else check_name(collection, "collection"),
+                    attribute=attribute,
+                    metric=None if metric is None else check_choice(metric, "metric", ("cosine", "dot", "l2")),
+                    recall=recall,
+                    text=text,
+                    text_attribute=text_attribute,
+                    analyzer=analyzer,
+                    text_attributes=None if text_attributes is None else as_builtin(text_attributes),
+                    array_matching=None
+                    if array_matching is None
+                    else check_choice(array_matching, "array_matching", ("elements", "whole")),
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+        return answer.results
+
+    async def query_points(
+        self,
+        *names: str,
+        collection: str | None = None,
+        tags: dict[str, Any] | None = None,
+        start: Any | None = None,
+        end: Any | None = None,
+        fields: list[str] | Array | None = None,
+        every: str | None = None,
+        aggregates: list[str] | Array | None = None,
+        fill: Any | None = None,
+        by: list[str] | Array | None = None,
+        zone: str | None = None,
+        unit: TimeUnit | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> list[SeriesFound]:
+        """Read raw or aggregated time-series points.
+
+        Returns the points of all series that match `tags`, raw or with `aggregates` per window of `every`. The query
+        sees every earlier write.
+
+        Args:
+            *names: The collection, or its namespace and the collection.
+            collection: A collection of model timeseries.
+            tags: The tags that series must have, each with a string or an array of allowed strings. Default: all
+                series.
+            start: The inclusive start: a number, an ISO 8601 string, or a relative time such as `-1h`. Default: the
+                first point.
+            end: The exclusive end, in the same forms. By default all later points are included.
+            fields: The fields to return. Default: all.
+            every: The window length: `30s`, `5m`, `1h`, `1d`, `1w`, `1mo`, `1y`. Default: one window for the whole
+                range.
+            aggregates: The aggregates per field and window: `avg`, `min`, `max`, `sum`, `count`, `first`, `last`,
+                `stddev`, `rate`, `increase`, `delta`, or a percentile like `p99`. `usage` becomes `usage_avg`. Default:
+                raw points.
+            fill: The value of empty windows: `null`, `previous`, `linear` or a number; `previous` and `linear` look
+                beyond `from` and `to`. By default empty windows are omitted.
+            by: The tags to group series by; an empty array merges all series. Default: no grouping.
+            zone: The time zone that windows align to, such as `Europe/Berlin`. Default: UTC.
+            unit: The unit of numeric times in request and response. Default: ms.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
+                model.
+        """
+        namespace, collection = resolve_collection_arguments(names, namespace, collection)
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "queryPoints",
+                PointsFound,
+                timeout,
+                body=PointsQuery(
+                    collection=check_name(collection, "collection"),
+                    tags=tags,
+                    from_=start,
+                    to=end,
+                    fields=None if fields is None else as_builtin(fields),
+                    every=every,
+                    aggregates=None if aggregates is None else as_builtin(aggregates),
+                    fill=fill,
+                    by=None if by is None else as_builtin(by),
+                    zone=zone,
+                    unit=None if unit is None else check_choice(unit, "unit", ("s", "ms", "us", "ns")),
+                    namespace=namespace_of(self._core, namespace),
+                ),
+            )
+        )
+        return decode_series(answer.series)
+
+    async def query_language(self, *, timeout: float | None = None) -> QueryLanguage:
+        """Describe the query language.
+
+        The data that an editor needs for highlighting, completion and help, for this server's version of AQL.
+        """
+        return await self._run(call_operation(self._core, "queryLanguage", QueryLanguage, timeout))
+
+    async def admin_topology(self, *, timeout: float | None = None) -> AdminTopology:
+        """List the shards for administration.
+
+        Returns each shard's primary, replicas, health, token ranges and key count. The list is wrapped in an object so
+        that members can be added. `unreachable` lists the nodes that are down; `key_count_known` is false if a shard's
+        keys could not be counted.
+        """
+        return await self._run(call_operation(self._core, "adminTopology", AdminTopology, timeout))
+
+    async def admin_metrics(
+        self,
+        *,
+        node_id: str | None = None,
+        span: str | None = None,
+        nodes: str | None = None,
+        timeout: float | None = None,
+    ) -> AdminMetrics:
+        """Get a node's metrics for a dashboard.
+
+        Returns short series for the last minutes and totals since startup, for the responding node or the one in
+        `node_id`. For monitoring use /metrics.
+
+        Args:
+            node_id: The node to report on. Default: the responding node.
+            span: Adds `history` for this many minutes, hours or days (`15m`, `6h`, `7d`). At most seven days are
+                retained.
+            nodes: With `all`, `history` covers all nodes, for `span` or else 15 minutes.
+
+        Raises:
+            NotFound: The cluster has no node of this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "adminMetrics",
+                AdminMetrics,
+                timeout,
+                query={
+                    "node_id": None if node_id is None else check_name(node_id, "node_id"),
+                    "span": None if span is None else check_text(span, "span", r"^[1-9][0-9]{0,4}[mhd]\Z"),
+                    "nodes": None if nodes is None else check_text(nodes, "nodes", r"^all\Z"),
+                },
+            )
+        )
+
+    async def admin_history(self, *, minutes: int = 15, timeout: float | None = None) -> AdminHistory:
+        """Get the metrics history of all nodes.
+
+        For charts without Prometheus. Each node retains its own metrics across restarts: every 5 seconds for 15
+        minutes, every minute for 6 hours and every 10 minutes for 7 days. The responding node collects the others';
+        `missing` lists those that do not respond in time.
+
+        Args:
+            minutes: How far to look back. The finest resolution that covers the span is used.
+        """
+        return await self._run(
+            call_operation(self._core, "adminHistory", AdminHistory, timeout, query={"minutes": minutes})
+        )
+
+    async def admin_status(self, *, timeout: float | None = None) -> ClusterStatus:
+        """Get the cluster status.
+
+        A summary of node and shard health and metadata availability. `findings` lists problems, most severe first, and
+        is empty if there are none.
+        """
+        return await self._run(call_operation(self._core, "adminStatus", ClusterStatus, timeout))
+
+    async def admin_nodes(self, *, timeout: float | None = None) -> ClusterNodeList:
+        """List the nodes.
+
+        Returns each node's location, health, replica and leader counts, and disk. All nodes are queried concurrently;
+        one that does not respond has `reachable: false` and its last reported values.
+        """
+        return await self._run(call_operation(self._core, "adminNodes", ClusterNodeList, timeout))
+
+    async def admin_node(self, node_id: str, *, timeout: float | None = None) -> ClusterNodeDetail:
+        """Describe a node.
+
+        Returns the node's `admin_nodes` entry and, if it responds, its own report: uptime, peer connections and
+        replicas.
+
+        Args:
+            node_id: The id of the node.
+
+        Raises:
+            NotFound: The cluster has no node of this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core, "adminNode", ClusterNodeDetail, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
+        )
+
+    async def admin_remove_node(
+        self, node_id: str, *, force: bool = False, timeout: float | None = None
+    ) -> NodeRemoved:
+        """Remove a node from the cluster.
+
+        Removes the node from the topology permanently: the others reject it, and it can rejoin only with an empty data
+        directory. Without `force=true` the node must be drained. With it, its replicas are abandoned and rebuilt
+        elsewhere; use that for a permanently lost node. A node with a shard's only voter is never removed. Repeating
+        the request returns node_not_found.
+
+        Args:
+            node_id: The id of the node.
+            force: Whether to remove the node although it still holds replicas.
+
+        Raises:
+            NotFound: The cluster has no node of this id.
+            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
+                `detail` says which. Nothing was changed.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "adminRemoveNode",
+                NodeRemoved,
+                timeout,
+                path={"node_id": check_name(node_id, "node_id")},
+                query={"force": force or None},
+            )
+        )
+
+    async def admin_drain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
+        """Drain a node.
+
+        The node becomes `leaving`: it transfers its leaderships, and its replicas are rebuilt on other nodes, one at a
+        time per shard, and then removed. It keeps serving meanwhile. The request is idempotent and returns at once; the
+        node is drained when all `replicas` counts of `admin_node` are 0.
+
+        Args:
+            node_id: The id of the node.
+
+        Raises:
+            NotFound: The cluster has no node of this id.
+            Conflict: The node cannot be drained or removed because it holds data that no other node would have;
+                `detail` says which. Nothing was changed.
+        """
+        return await self._run(
+            call_operation(
+                self._core, "adminDrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
+        )
+
+    async def admin_undrain_node(self, node_id: str, *, timeout: float | None = None) -> NodeChanged:
+        """Cancel the draining of a node.
+
+        The node is `up` again and keeps its remaining replicas; rebalancing may move others back. The request is
+        idempotent.
+
+        Args:
+            node_id: The id of the node.
+
+        Raises:
+            NotFound: The cluster has no node of this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core, "adminUndrainNode", NodeChanged, timeout, path={"node_id": check_name(node_id, "node_id")}
+            )
+        )
+
+    async def admin_shards(self, *, timeout: float | None = None) -> ClusterShardList:
+        """List the shards with their replicas.
+
+        Returns each shard's leader and the progress of its replicas. Only the leader knows that progress: if it does
+        not respond, `match` and `lag_entries` are missing. Unresponsive nodes are listed.
+        """
+        return await self._run(call_operation(self._core, "adminShards", ClusterShardList, timeout))
+
+    async def admin_shard(self, shard_id: str, *, timeout: float | None = None) -> ClusterShard:
+        """Describe a shard.
+
+        Returns the shard's `admin_shards` entry, querying only the nodes with a replica. A replica change is complete
+        when `settled` is true.
+
+        Args:
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
+
+        Raises:
+            NotFound: The topology has no shard of this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core, "adminShard", ClusterShard, timeout, path={"shard_id": check_name(shard_id, "shard_id")}
+            )
+        )
+
+    async def admin_transfer_leader(
+        self, shard_id: str, target: str | None = None, *, timeout: float | None = None
+    ) -> LeaderTransferred:
+        """Transfer the leadership of a shard.
+
+        Transfers it to `target`, or by default to the most current voter. The leader brings that node up to date and
+        triggers its election; writes pause briefly and none fails. Returns once the target leads, at once if it already
+        does. Automatic balancing may move the leader again.
+
+        Args:
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
+            target: The new leader. Default: the most current voter.
+
+        Raises:
+            NotFound: The cluster has no node of this id. The topology has no shard of this id.
+            Conflict: Leadership cannot be transferred to this node, or the transfer timed out; `detail` says why. The
+                leader is unchanged unless the shard has since elected another.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "adminTransferLeader",
+                LeaderTransferred,
+                timeout,
+                path={"shard_id": check_name(shard_id, "shard_id")},
+                body=LeaderTransfer(target=None if target is None else check_name(target, "target")),
+            )
+        )
+
+    async def admin_replace_replica(
+        self,
+        shard_id: str,
+        source: str,
+        target: str | None = None,
+        *,
+        force: bool = False,
+        timeout: float | None = None,
+    ) -> ShardChanged:
+        """Move a replica of a shard to another node.
+
+        The topology records the new placement at once, and the shard then applies it: a learner catches up on `target`,
+        the two swap roles in one step (joint consensus), and the replica on `source` is removed. Without `target` the
+        cluster chooses a node. The move is complete when `settled` of `admin_shard` is true. It has no effect if
+        `target` has already replaced `source`, and is rejected for a leaderless shard unless `force` is true.
+
+        Args:
+            shard_id: The id of the shard. `metadata` is the Raft group of embedded metadata.
+            source: The node that holds the replica now.
+            target: The target node. By default the cluster chooses.
+            force: Proceed even if the shard has no leader to copy the data; false by default. Only for a destroyed
+                node: data that only it has is lost when it is removed.
+
+        Raises:
+            NotFound: The cluster has no node of this id. The topology has no shard of this id.
+            Conflict: The requested replica placement is not possible; `detail` says why. Nothing was changed.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "adminReplaceReplica",
+                ShardChanged,
+                timeout,
+                path={"shard_id": check_name(shard_id, "shard_id")},
+                body=ReplicaReplacement(
+                    source=check_name(source, "source"),
+                    target=None if target is None else check_name(target, "target"),
+                    force=force or None,
+                ),
+            )
+        )
+
+    async def admin_set_replicas(self, replicas: int, *, timeout: float | None = None) -> ReplicasSet:
+        """Set the replication factor.
+
+        The cluster adds or removes replicas until each shard has this many voters, limited by the number of nodes.
+        Prefer odd numbers: four replicas tolerate no more failures than three. Returns at once; `unsettled` of
+        `admin_status` lists the shards still changing.
+
+        Args:
+            replicas: The desired number of voters per shard.
+        """
+        return await self._run(
+            call_operation(self._core, "adminSetReplicas", ReplicasSet, timeout, body=ReplicasTarget(replicas=replicas))
+        )
+
+    async def log_in(
+        self, user: str, password: str, *, new_password: str | None = None, timeout: float | None = None
+    ) -> AccessTokenCreated:
+        """Log in with a password.
+
+        Returns a session: a token that lasts 12 hours, and ends earlier with a logout or a new password. Wrong
+        passwords are limited per client address. A one-time password, such as that of a new cluster's `admin`, needs
+        `new_password`. An SDK client does not adopt the session: to use one, create the client with a user and a
+        password.
+
+        Args:
+            user: The name.
+            password: The password.
+            new_password: Replaces the password, which ends the earlier sessions. The request can be repeated.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "logIn",
+                AccessTokenCreated,
+                timeout,
+                body=Login(
+                    user=check_text(
+                        user,
+                        "user",
+                        r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
+                    ),
+                    password=password,
+                    new_password=new_password,
+                ),
+            )
+        )
+
+    async def log_in_with_oidc(
+        self, code: str, code_verifier: str, redirect_uri: str, *, timeout: float | None = None
+    ) -> OidcToken:
+        """Complete a login at the OIDC provider.
+
+        Exchanges an authorization code (PKCE with S256) for the provider's ID token, which then serves as a bearer
+        token until it expires. A code works once. The caller must have checked the `state` that came with it.
+
+        Args:
+            code: The authorization code.
+            code_verifier: What the code challenge was the hash of.
+            redirect_uri: As in the request.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "logInWithOidc",
+                OidcToken,
+                timeout,
+                body=OidcLogin(code=code, code_verifier=code_verifier, redirect_uri=redirect_uri),
+            )
+        )
+
+    async def log_out(self, *, timeout: float | None = None) -> str:
+        """End the session of this request.
+
+        Without a session, also with an API token, it returns token_not_found.
+
+        Raises:
+            NotFound: The caller manages no valid session or API token with this id.
+        """
+        answer = await self._run(call_operation(self._core, "logOut", AccessTokenRevoked, timeout))
+        return answer.revoked
 
     async def admin_join_tokens(self, *, timeout: float | None = None) -> list[JoinToken]:
         """List the join tokens.

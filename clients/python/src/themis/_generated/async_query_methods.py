@@ -25,8 +25,7 @@ class AsyncQueryMethods(AsyncMethods):
             client.query("FOR d IN @@where RETURN d", {"@where": "users"})
 
         Set query options with `with_options`; its `timeout` covers the whole query. Use `stream` for results that do
-        not fit in memory. A query without INSERT, UPDATE, REPLACE, REMOVE or UPSERT is retried if its response is lost;
-        others are never sent twice.
+        not fit in memory. A query that writes is retried like any call, and applied once.
 
         A value that cannot be computed (a division by zero) is null and adds a warning, which is listed in the result's
         `warnings` and issued as a `QueryWarning`.

@@ -1,0 +1,48 @@
+"""What `db.admin` is.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
+
+# pyright: reportPrivateUsage=false
+
+from __future__ import annotations
+
+from typing import TypeVar
+
+from themis._generated.async_methods import AsyncAdminMethods
+from themis.async_client import AsyncThemisClient
+from themis.flow import Flow
+
+__all__ = ["AsyncAdmin"]
+
+_T = TypeVar("_T")
+
+
+class AsyncAdmin(AsyncAdminMethods):
+    """The administrative methods of `AsyncThemisClient`. Those about the cluster lack their prefix `admin_`."""
+
+    def __init__(self, client: AsyncThemisClient) -> None:
+        self._client = client
+        self._core = client._core
+        self.health = client.health
+        self.topology = client.admin_topology
+        self.metrics = client.admin_metrics
+        self.history = client.admin_history
+        self.status = client.admin_status
+        self.nodes = client.admin_nodes
+        self.node = client.admin_node
+        self.remove_node = client.admin_remove_node
+        self.drain_node = client.admin_drain_node
+        self.undrain_node = client.admin_undrain_node
+        self.shards = client.admin_shards
+        self.shard = client.admin_shard
+        self.transfer_leader = client.admin_transfer_leader
+        self.replace_replica = client.admin_replace_replica
+        self.set_replicas = client.admin_set_replicas
+        self.join_tokens = client.admin_join_tokens
+        self.create_join_token = client.admin_create_join_token
+        self.revoke_join_token = client.admin_revoke_join_token
+
+    async def _run(self, flow: Flow[_T]) -> _T:
+        return await self._client._run(flow)

@@ -1,0 +1,163 @@
+"""Sends the batches of `put_many`, a few at a time: from threads, or as tasks."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterable, AsyncIterator, Iterable, Iterator, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextvars import copy_context
+from typing import Any
+
+from themis import frame_documents
+from themis.batch import put_encoded
+from themis.collection_model import ModelDetector
+from themis.core import Core
+from themis.errors import ThemisError
+from themis.flow import AsyncRunner, Flow, Runner
+from themis.frame_documents import Frame
+from themis.primary_keys import find_schema
+from themis.put_many import Batch, BulkLoader, Documents, Outcome
+
+__all__ = ["async_items_of", "async_put_all", "items_of", "put_all"]
+
+
+def put_all(
+    run: Runner, core: Core, name: str, model: ModelDetector, items: Iterable[Any], timeout: float | None
+) -> int:
+    """Write the items of `put_many`, and return their number. Raises PutManyError."""
+    loader = BulkLoader(model.keys)
+    parallel = core.options.parallel
+    in_flight: dict[Future[Outcome], Batch] = {}
+
+    def send(batch: Batch) -> Outcome:
+        try:
+            return run(_send(core, model, loader, batch, timeout))
+        except ThemisError as error:
+            return error
+
+    def settle(limit: int, following: Batch | None = None) -> None:
+        while len(in_flight) > limit or (following is not None and loader.must_wait(following, in_flight.values())):
+            oldest = next(iter(in_flight))
+            batch = in_flight[oldest]
+            outcome = oldest.result()
+            if loader.needs_schema(batch, outcome):
+                try:
+                    loader.schema = run(find_schema(core, core.options.namespace, name, timeout))
+                except ThemisError as error:
+                    loader.cause = error
+            del in_flight[oldest]
+            if (retry := loader.record(batch, outcome)) is not None:
+                loader.record(retry, send(retry))
+
+    def begin(batch: Batch | None, *, is_last: bool = False) -> None:
+        if batch is None:
+            return
+        settle(parallel - 1, batch)
+        if loader.cause is not None:
+            loader.record(batch, loader.cause)
+            return
+        if is_last:  # there is nothing left to encode meanwhile, so a small input needs no thread
+            sent: Future[Outcome] = Future()
+            sent.set_result(send(batch))
+            in_flight[sent] = batch
+            return
+        # Copy the caller's context, which holds the OpenTelemetry parent span.
+        in_flight[threads.submit(copy_context().run, send, batch)] = batch
+
+    with ThreadPoolExecutor(parallel, thread_name_prefix="themis-put") as threads:
+        try:
+            for item in items:
+                begin(loader.add(item))
+                if loader.should_stop:
+                    break
+            begin(loader.flush(), is_last=True)
+        except Exception as error:
+            settle(0)
+            error.add_note(loader.note())
+            raise
+        settle(0)
+    return loader.result()
+
+
+async def async_put_all(
+    run: AsyncRunner, core: Core, name: str, model: ModelDetector, items: AsyncIterable[Any], timeout: float | None
+) -> int:
+    """Like `put_all`, on an event loop."""
+    loader = BulkLoader(model.keys)
+    parallel = core.options.parallel
+    in_flight: dict[asyncio.Task[Outcome], Batch] = {}
+
+    async def send(batch: Batch) -> Outcome:
+        try:
+            return await run(_send(core, model, loader, batch, timeout))
+        except ThemisError as error:
+            return error
+
+    async def settle(limit: int, following: Batch | None = None) -> None:
+        while len(in_flight) > limit or (following is not None and loader.must_wait(following, in_flight.values())):
+            oldest = next(iter(in_flight))
+            batch = in_flight[oldest]
+            outcome = await oldest
+            if loader.needs_schema(batch, outcome):
+                try:
+                    loader.schema = await run(find_schema(core, core.options.namespace, name, timeout))
+                except ThemisError as error:
+                    loader.cause = error
+            del in_flight[oldest]
+            if (retry := loader.record(batch, outcome)) is not None:
+                loader.record(retry, await send(retry))
+
+    async def begin(batch: Batch) -> None:
+        await settle(parallel - 1, batch)
+        if loader.cause is not None:
+            loader.record(batch, loader.cause)
+            return
+        in_flight[asyncio.create_task(send(batch))] = batch
+        await asyncio.sleep(0)  # send it before reading the next batch
+
+    try:
+        async for item in items:
+            batch = loader.add(item)
+            if batch is not None:
+                await begin(batch)
+            if loader.should_stop:
+                break
+        last = loader.flush()
+        if last is not None:
+            await begin(last)
+        await settle(0)
+    except Exception as error:
+        await settle(0)
+        error.add_note(loader.note())
+        raise
+    finally:
+        # Tasks remain only after a cancellation.
+        for task in in_flight:
+            task.cancel()
+        await asyncio.gather(*in_flight, return_exceptions=True)
+    return loader.result()
+
+
+def _send(core: Core, model: ModelDetector, loader: BulkLoader, batch: Batch, timeout: float | None) -> Flow[Outcome]:
+    return model.call(
+        lambda keys: put_encoded(core, batch.items(keys), timeout, ordered=loader.is_ordered),
+        edges=loader.writes_edges(batch),
+    )
+
+
+def items_of(documents: Documents) -> Iterator[Any]:
+    """The input of `put_many` as documents and (key, document) tuples."""
+    if isinstance(documents, Frame):
+        return frame_documents.documents(documents)
+    source: Any = documents
+    return iter(source.items() if isinstance(documents, Mapping) else source)
+
+
+async def async_items_of(documents: Documents | AsyncIterable[Any]) -> AsyncIterator[Any]:
+    """Like `items_of`, also for an async iterable."""
+    if isinstance(documents, AsyncIterable):
+        async for item in documents:
+            yield item
+        return
+    for item in items_of(documents):
+        yield item
