@@ -26,8 +26,6 @@ from themis_server.portability import limit_retained_memory
 
 _log = log.get_logger(__name__)
 
-# Requests create few reference cycles; the default of 700 would run the collector every 20 requests.
-_GC_THRESHOLDS = (20_000, 20, 50)
 _OWNER_ONLY_UMASK = 0o077
 
 
@@ -82,7 +80,6 @@ async def _serve(
         print_text(text)
     gc.collect()
     gc.freeze()
-    gc.set_threshold(*_GC_THRESHOLDS)
     announcement.publish(config.node.data_path, node.endpoint)
     systemd.notify("READY=1")
     ends = [asyncio.ensure_future(event.wait()) for event in (stop_requested, node.removed, node.site.restart)]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import gc
 import os
 import sys
 
@@ -18,6 +19,8 @@ from themis_server.security.preflight import check_tls_files
 __all__ = ["run"]
 
 _EXIT_FAILURE = 1
+# Requests create few reference cycles; the default of 700 would run the collector every 20 requests.
+_GC_THRESHOLDS = (20_000, 20, 50)
 
 
 def run(arguments: argparse.Namespace) -> int:
@@ -34,6 +37,7 @@ def run(arguments: argparse.Namespace) -> int:
 
             return machine.run(arguments, loaded)
         stop_when_unused(loaded.config.node.data_path)
+        gc.set_threshold(*_GC_THRESHOLDS)  # already for the import, which creates many objects
         # Importing the node is slow, so configuration errors are reported first.
         from themis_server.main import run as run_node
 
