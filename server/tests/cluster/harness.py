@@ -20,6 +20,7 @@ import httpx
 
 from robustness import processes
 from server.tests.process import SERVER
+from themis import ThemisClient
 from tools import node_keys, ports, previous
 from tools.cluster import forming, log, process
 from tools.cluster.state import ClusterState, NodeState
@@ -82,6 +83,16 @@ class Cluster:
         finally:
             made.close()
         made.check_logs()
+
+    @contextmanager
+    def borrowed(self) -> Iterator[None]:
+        """Prepare a shared cluster for its next user: all nodes running and no data. Check its logs afterwards."""
+        forming.start_again(self.state, lambda line: None)
+        with ThemisClient([node.endpoint for node in self.nodes], timeout=120) as db:
+            for namespace in db.list_namespaces():
+                db.drop_namespace(namespace.name, force=True)
+        yield
+        self.check_logs()
 
     def close(self) -> None:
         """End every process."""

@@ -3,8 +3,6 @@
 import pytest
 
 from server.tests.cluster.harness import Cluster
-from themis import ThemisClient
-from tools.cluster import forming
 
 
 @pytest.fixture(scope="package")
@@ -16,10 +14,6 @@ def shared_cluster(tmp_path_factory):
 @pytest.fixture
 def cluster(shared_cluster):
     """Five running nodes without data."""
-    forming.start_again(shared_cluster.state, lambda line: None)
-    with ThemisClient([node.endpoint for node in shared_cluster.nodes], timeout=120) as db:
-        for namespace in db.list_namespaces():
-            db.drop_namespace(namespace.name, force=True)
-    shared_cluster.balanced()
-    yield shared_cluster
-    shared_cluster.check_logs()
+    with shared_cluster.borrowed():
+        shared_cluster.balanced()
+        yield shared_cluster

@@ -13,15 +13,19 @@ _INSERT = "FOR n IN @from..@to INSERT {n, at: [n, 1]} INTO places"
 _NEAREST = "FOR p IN places SORT L2_DISTANCE(p.at, [@n, 1]) LIMIT 3 RETURN p.n"
 
 
-def test_every_node_serves_searches_from_one_build(own_cluster: Cluster) -> None:
-    cluster = own_cluster
+def test_every_node_serves_searches_from_one_build(cluster: Cluster) -> None:
     first, *others = cluster.nodes
 
     def query(node: NodeState, text: str, **params: Any) -> Any:
         return cluster.ask(node, "POST", "/query/aql", json={"query": text, "params": params}).json().get("results")
 
+    def files(node: NodeState) -> set[str]:
+        return {path.name.partition(".")[0] for path in Path(node.data).glob("vectors/*")}
+
+    of_other_tests = {node.id: files(node) for node in cluster.nodes}
+
     def built() -> list[set[str]]:
-        return [{path.name.partition(".")[0] for path in Path(node.data).glob("vectors/*")} for node in cluster.nodes]
+        return [files(node) - of_other_tests[node.id] for node in cluster.nodes]
 
     assert query(first, _INSERT, **{"from": 0, "to": 299}) == []
     cluster.ask(first, "POST", _INDEXES, json={"fields": ["at"], "type": "vector", "dimensions": 2}).raise_for_status()

@@ -47,9 +47,9 @@ def test_any_node_takes_points_and_finds_those_of_all(cluster: Cluster) -> None:
         ]
 
 
-def test_points_outlive_nodes_and_go_with_their_series(own_cluster: Cluster) -> None:
-    cluster = own_cluster
+def test_points_outlive_nodes_and_go_with_their_series(cluster: Cluster) -> None:
     first, second, third = cluster.nodes
+    assert cluster.ask(first, "DELETE", "/namespaces/app/collections/cpu").status_code in (200, 404)  # of other tests
     append(cluster, first, range(START, START + 10))
 
     cluster.kill(third)

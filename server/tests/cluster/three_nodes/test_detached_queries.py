@@ -10,8 +10,8 @@ from tools.waiting import wait_for
 
 
 @pytest.mark.slow
-def test_any_node_tells_what_became_of_a_detached_query(own_cluster: Cluster) -> None:
-    first, _, third = own_cluster.nodes
+def test_any_node_tells_what_became_of_a_detached_query(cluster: Cluster) -> None:
+    first, _, third = cluster.nodes
     with client(third) as owner, client(first) as other:
         texts = "FOR i IN 1..3 INSERT {} INTO notes RETURN i", *["FOR i IN 1..900 FILTER SLEEP(1) RETURN i"] * 2
         done, stopped, lost = [owner.post("/query/detached", json={"query": one}).json()["query_id"] for one in texts]
@@ -23,7 +23,7 @@ def test_any_node_tells_what_became_of_a_detached_query(own_cluster: Cluster) ->
         assert other.get(f"/query/detached/{done}/rows?limit=2").json() == {"items": [1, 2], "cursor": "2"}
         assert other.delete(f"/query/running/{stopped}").json()["stopped"]
         reaches(stopped, "stopped")
-        own_cluster.kill(third)
+        cluster.kill(third)
         reaches(lost, "unreachable")
         process.spawn(third)
         reaches(lost, "lost")

@@ -214,9 +214,8 @@ def test_any_node_lists_and_stops_the_queries_of_all(cluster: Cluster) -> None:
     assert not cluster.ask(second, "DELETE", "/query/running/mine").json()["stopped"]
 
 
-def test_queries_lose_no_row_while_nodes_die_and_come_back(own_cluster: Cluster) -> None:
+def test_queries_lose_no_row_while_nodes_die_and_come_back(cluster: Cluster) -> None:
     """Each answer is whole, or an error that says that the question may be asked again."""
-    cluster = own_cluster
     fill(cluster, "kept", 3000)
     whole = [3000, sum(range(3000))]
     queries = (

@@ -8,7 +8,7 @@ from contextlib import ExitStack, contextmanager
 
 import pytest
 
-from server.tests.cluster.harness import Cluster, until
+from server.tests.cluster.harness import until
 from themis import ThemisClient, ThemisError
 
 pytestmark = pytest.mark.slow
@@ -22,12 +22,6 @@ QUERIES = (
     "FOR u IN {} FILTER GEO_DISTANCE(u.at, GEO_POINT(0.07, 0)) < 10 RETURN u._id",
     "FOR u IN {} SORT L2_DISTANCE(u.embedding, [7, 1]) LIMIT 1 RETURN u._id",
 )
-
-
-@pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    with Cluster.formed(tmp_path_factory.mktemp("ddl") / "cluster", nodes=5, shards=8) as formed:
-        yield formed
 
 
 @pytest.fixture

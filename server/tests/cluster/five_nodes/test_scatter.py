@@ -34,19 +34,20 @@ def _index(cluster, collection, field):
 
 
 @pytest.fixture(scope="module")
-def clusters(tmp_path_factory):
+def clusters(shared_cluster, tmp_path_factory):
     with (
-        Cluster.formed(tmp_path_factory.mktemp("one"), nodes=1, replicas=1, shards=5) as one,
-        Cluster.formed(tmp_path_factory.mktemp("five"), nodes=5, shards=5) as five,
+        Cluster.formed(tmp_path_factory.mktemp("one"), nodes=1, replicas=1) as one,
+        shared_cluster.borrowed(),
     ):
-        for cluster in (one, five):
+        shared_cluster.balanced()
+        for cluster in (one, shared_cluster):
             _query(cluster, _LOAD[0])
             edges = {"name": "links", "model": "graph"}
             cluster.ask(cluster.nodes[0], "POST", "/namespaces/default/collections", json=edges).raise_for_status()
             _query(cluster, _LOAD[1])
             for collection, field in [("notes", "n"), ("links", "n"), ("links", "_from")]:
                 _index(cluster, collection, field)
-        yield one, five
+        yield one, shared_cluster
 
 
 @pytest.mark.parametrize(

@@ -71,7 +71,10 @@ def plan(db: ThemisClient, query: str) -> str:
 
 
 def test_every_kind_of_query_reads_the_state_in_which_it_began(db: ThemisClient, cluster: Cluster) -> None:
-    expected = [list(db.query(query)) for query in QUERIES]
+    def holds() -> list[float]:
+        return [cluster.metric(node, "themis_read_snapshot_hold_seconds_count") for node in cluster.nodes]
+
+    expected, holds_before = [list(db.query(query)) for query in QUERIES], holds()
     assert all(expected)
     snapshot = db.with_options(consistency="snapshot")
     for query, rows in zip(QUERIES, expected, strict=True):
@@ -93,7 +96,7 @@ def test_every_kind_of_query_reads_the_state_in_which_it_began(db: ThemisClient,
         assert found == rows, query
         assert list(snapshot.query(query)) != rows, query
     until(lambda: not any(cluster.metric(node, "themis_read_snapshots") for node in cluster.nodes), "the release")
-    assert all(cluster.metric(node, "themis_read_snapshot_hold_seconds_count") for node in cluster.nodes)
+    assert all(now > before for now, before in zip(holds(), holds_before, strict=True))
 
 
 def test_explain_shows_only_the_access_paths_that_a_snapshot_has(db: ThemisClient) -> None:
