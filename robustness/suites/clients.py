@@ -33,7 +33,7 @@ class ClientGroup:
         successes: By method.
     """
 
-    def __init__(self, setup: RoundSetup, connect: Callable[[Sequence[str]], AsyncThemisClient]) -> None:
+    def __init__(self, setup: RoundSetup, connect: Callable[..., AsyncThemisClient]) -> None:
         self.history: list[Transaction] = []
         self.successes = Counter[str]()
         self._setup = setup
@@ -43,25 +43,26 @@ class ClientGroup:
         self._connections: list[AsyncThemisClient] = []
         self._tasks: list[asyncio.Task[None]] = []
 
-    def connect(self) -> AsyncThemisClient:
+    def connect(self, *, has_keys: bool = True) -> AsyncThemisClient:
         """Return a new connection. They begin at different nodes, so that each node coordinates."""
         endpoints = self._setup.cluster.endpoints
         first = len(self._connections) % len(endpoints)
-        self._connections.append(self._new_client(endpoints[first:] + endpoints[:first]))
+        self._connections.append(self._new_client(endpoints[first:] + endpoints[:first], has_keys=has_keys))
         return self._connections[-1].with_options(model=MODEL)
 
     def start(self, roles: Sequence[Mapping[str, Method]]) -> None:
         """Start one client for each set of methods."""
         for methods in roles:
             self._methods += methods
-            self._tasks.append(asyncio.create_task(self._client(self.connect()).repeat(methods, self._shared)))
+            client = self._client(self.connect(), self.connect(has_keys=False))
+            self._tasks.append(asyncio.create_task(client.repeat(methods, self._shared)))
 
     def probe(self, node: Node, methods: Mapping[str, Method]) -> None:
         """Start each method once, pinned to one node."""
         db = AsyncThemisClient(node.endpoint, NAMESPACE, _PROBE_TIMEOUT_S, 0, model=MODEL, discover=False)
         self._connections.append(db)
         for name, method in methods.items():
-            self._tasks.append(asyncio.create_task(self._client(db).run(name, method)))
+            self._tasks.append(asyncio.create_task(self._client(db, db).run(name, method)))
 
     def has_enough(self) -> bool:
         """Whether every method has succeeded often enough, and all together as often as the round asks for."""
@@ -98,9 +99,9 @@ class ClientGroup:
         for db in self._connections:
             await db.aclose()
 
-    def _client(self, db: AsyncThemisClient) -> TransactionClient:
+    def _client(self, db: AsyncThemisClient, keyless: AsyncThemisClient) -> TransactionClient:
         number = len(self._tasks)
-        return TransactionClient(number, db, self._setup.rng(number), self._record)
+        return TransactionClient(number, db, keyless, self._setup.rng(number), self._record)
 
     def _record(self, transaction: Transaction) -> None:
         self._setup.recorder.add(transaction)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import itertools
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from typing import Final
 
 from robustness.checkers import Verdict, feed, list_append, load, transfers
@@ -34,7 +34,7 @@ _RECOVERED: Final = "themis_write_intents_recovered_total"
 class TransactionSuite:
     """The clients of one round, and their checkers."""
 
-    def __init__(self, setup: RoundSetup, connect: Callable[[Sequence[str]], AsyncThemisClient] = sdk_client) -> None:
+    def __init__(self, setup: RoundSetup, connect: Callable[..., AsyncThemisClient] = sdk_client) -> None:
         self._setup = setup
         self._clients = ClientGroup(setup, connect)
         self._names = names = {kind: setup.collection(kind) for kind in ("accounts", "receipts", "lists", "carts")}

@@ -50,7 +50,7 @@ async def test_a_lost_series_a_lost_document_and_one_that_does_not_expire_are_fo
     cluster.wait_settled()
     points, expiry = PointWorkload("points"), ExpiryWorkload("sessions")
     async with sdk_client(cluster.endpoints, timeout_s=60) as db:
-        client = TransactionClient(0, db, random.Random(1), lambda _: None)
+        client = TransactionClient(0, db, db, random.Random(1), lambda _: None)
         await expiry.open(db)
         for name, method in {**points.methods, **expiry.methods}.items():
             await client.run(name, method)

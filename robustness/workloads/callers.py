@@ -233,7 +233,12 @@ def _read_answer(method: str, response: Response) -> CallResult:
 
 
 def sdk_client(
-    endpoints: Sequence[str], timeout_s: float = 8.0, attempt_timeout_s: float = 2.0, retries_max: int = 20
+    endpoints: Sequence[str],
+    timeout_s: float = 8.0,
+    attempt_timeout_s: float = 2.0,
+    retries_max: int = 20,
+    *,
+    has_keys: bool = True,
 ) -> AsyncThemisClient:
     """Return a client with a short attempt timeout and a long overall timeout."""
     return AsyncThemisClient(
@@ -242,6 +247,7 @@ def sdk_client(
         timeout=timeout_s,
         retry=RetryPolicy(retries_max, backoff_max_s=0.3, attempt_timeout_s=attempt_timeout_s),
         retry_budget=RetryBudget(ratio=10.0),  # The load must continue while a shard has no leader.
+        idempotency_keys=has_keys,
         connect_timeout=1.0,
         refresh_interval=2.0,
     )

@@ -133,7 +133,7 @@ class PredicateWorkload:
         with self._changes(client.rng, 1) as (change,):
             text = f"LET found = ({read.text}) {change.operation} @row IN `{self.collection}` RETURN found"
             document = self._write(change, client.rng, steps)
-            (values,) = await client.db.with_options(atomic=True).query(text, read.params, row=document)
+            (values,) = await client.draw_connection().with_options(atomic=True).query(text, read.params, row=document)
             steps.insert(0, read.step(values))
 
     async def _script(self, client: TransactionClient, steps: list[Step]) -> None:

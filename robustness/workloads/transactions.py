@@ -25,6 +25,8 @@ class TransactionClient:
 
     number: int
     db: AsyncThemisClient
+    keyless: AsyncThemisClient
+    """Sends no idempotency keys, as over plain HTTP. Nodes execute such a query differently."""
     rng: random.Random
     record: Callable[[Transaction], None]
 
@@ -45,10 +47,14 @@ class TransactionClient:
         completed = NEVER if result.outcome == "unknown" else now()
         self.record(Transaction(self.number, name, invoked, completed, result.outcome, tuple(steps), result.code))
 
+    def draw_connection(self) -> AsyncThemisClient:
+        """Return `db` or `keyless`, for a query that writes."""
+        return self.rng.choice((self.db, self.keyless))
+
     async def write_by_query(self, text: str, params: Mapping[str, Any]) -> list[Any]:
-        """Run an AQL statement. Half of them have an idempotency key, and are resent after an unknown outcome."""
-        if self.rng.random() < 0.5:
-            return await self.db.query(text, params)
+        """Run an AQL statement. A third have a key of the caller's, and are resent after an unknown outcome."""
+        if self.rng.randrange(3):
+            return await self.draw_connection().query(text, params)
         db = self.db.with_options(query_idempotency_key=f"chaos-{self.rng.getrandbits(96):024x}")
         send_errors: list[ThemisError] = []
         for _ in range(_SENDS_MAX):

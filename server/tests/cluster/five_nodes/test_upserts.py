@@ -12,13 +12,18 @@ from themis import ThemisClient, ThemisError
 UPSERT = "FOR i IN @low..@high UPSERT {word: i} INSERT {word: i, n: 1} UPDATE {n: OLD.n + 1} IN words"
 
 
+def connect(cluster, node, timeout):
+    """Every other client sends no idempotency keys, because nodes execute such queries differently."""
+    return ThemisClient([node.endpoint], timeout=timeout, idempotency_keys=node in cluster.nodes[::2])
+
+
 @pytest.mark.filterwarnings("ignore:.*wrote in parts")
 @pytest.mark.parametrize(
     ("clients", "statements", "rows"), [(5, 10, 1), pytest.param(2, 1, 10_001, marks=pytest.mark.full)]
 )
 def test_each_value_is_inserted_once(cluster, clients, statements, rows):
     def upsert(node):
-        with ThemisClient([node.endpoint], timeout=240) as client:
+        with connect(cluster, node, timeout=240) as client:
             for low in range(0, statements * rows, rows):
                 client.query(UPSERT, low=low, high=low + rows - 1)
 
@@ -35,7 +40,7 @@ def test_no_value_is_inserted_twice_while_nodes_are_killed(cluster):
     acknowledged, unknown, stop = [], [], threading.Event()
 
     def upsert(node):
-        with ThemisClient([node.endpoint], timeout=60) as client:
+        with connect(cluster, node, timeout=60) as client:
             while not stop.is_set():
                 word = max(acknowledged, default=0) + 1  # so the clients race for every word
                 try:
