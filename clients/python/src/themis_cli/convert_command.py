@@ -11,13 +11,12 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 import msgspec
-from rich.console import Console
-from rich.progress import MofNCompleteColumn, Progress
 
 from themis import ThemisClient, ThemisError
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.older_encodings import Unreadable, ValueChange, changes_in
 from themis_cli.terminal.errors import format_error
+from themis_cli.terminal.progress import Progress
 from themis_cli.terminal.text import escape_controls
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
@@ -109,10 +108,7 @@ def _usage_problem(paths: Sequence[str]) -> str | None:
 def _convert(client: ThemisClient, name: str, kinds: Mapping[str, str], report: _Report, *, writes: bool) -> None:
     total = client.count_collection(name).count  # unlike a handle, it fails for a missing collection
     collection, fields = client.collection(name), sorted({path.partition(".")[0] for path in kinds})
-    console = Console(stderr=True)
-    columns = *Progress.get_default_columns(), MofNCompleteColumn()
-    with Progress(*columns, console=console, transient=True, disable=not console.is_terminal) as progress:
-        task = progress.add_task("Converting" if writes else "Reading", total=total)
+    with Progress(name, lambda: min(report.documents / max(total, 1), 1.0)) as progress:
         while True:
             page = collection.find(fields=fields, limit=_PAGE_SIZE, after=report.after)
             changes = {document["_key"]: _changes_of(document, kinds, report) for document in page}
@@ -121,7 +117,7 @@ def _convert(client: ThemisClient, name: str, kinds: Mapping[str, str], report: 
             else:
                 report.converted.update([_attribute(one) for some in changes.values() for one in some])
             report.documents += len(page)
-            progress.advance(task, len(page))
+            progress(report.documents)
             if page.next_cursor is None:
                 return
             report.after = page.next_cursor

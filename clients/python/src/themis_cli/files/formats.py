@@ -54,7 +54,7 @@ def _check_options(rows: RowReader, name: str, options: ImportOptions) -> None:
     if options.last_row is not None:
         raise FileError(f"{name} is not a table of cells, so a last row cannot be set")
     if any(options.null or ()) or options.dates is not None:
-        rows.notes.append("strings are stored unchanged: the date and missing-value options apply only to tables")
+        rows.notes.append("the date and missing-value options apply only to tables")
 
 
 def _select_reader(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
