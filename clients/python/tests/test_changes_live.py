@@ -8,6 +8,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
+from decimal import Decimal
 from pathlib import Path
 
 import pytest
@@ -120,11 +121,12 @@ def test_the_command_prints_json_lines_and_after_ctrl_c_the_position(db: ThemisC
     assert {change["key"]: change["document"] for change in changes} == {"alice": {"age": 30}, "bob": {"age": 17}}
     assert changes[0]["urn"].startswith("urn:themis:document:")
 
-    db.collection("users").put("carol", {"note": "\x9b2J"})
+    db.collection("users").put("carol", {"note": "\x9b2J", "n": Decimal("0.12345678901234567890123")})
     resumed = command(db, "users", *said.split()[-2:], "--no-follow", "--format", "text", "--key-prefix", "c")
     printed = subprocess.run(resumed, capture_output=True, text=True, check=True, timeout=30).stdout
     assert printed.startswith('put     carol  {"note":')
     assert "\x9b" not in printed
+    assert "0.12345678901234567890123" in printed
 
     failed = subprocess.run(command(db, "users", "--since", "x"), capture_output=True, text=True, check=False)
     assert (failed.returncode, failed.stdout) == (1, "")

@@ -93,6 +93,10 @@ async def test_it_runs_and_explains_queries(endpoint: str, shop: str) -> None:
         text = "FOR u IN @@where FILTER u.name == @name RETURN u.note"
         params = {"@where": "users", "name": "Ann"}
         assert await one.read("query", text=text, params=params) == {"rows": [NOTE]}
+        assert (
+            "1234567890123456789.12"
+            in (await one.call("query", text="RETURN DECIMAL_ADD(1234567890123456789, 0.12)"))[1]
+        )
         assert await one.read("query", text="RETURN 1 / 0") == {
             "rows": [None],
             "warnings": ["division by zero (AQL 1562)"],

@@ -18,6 +18,7 @@ import pytest
 
 from clients.python.tests.terminal import CTRL_C, CTRL_D, ENTER, TAB, Terminal
 from themis import ThemisClient
+from themis_cli.main import main
 from tools import ports
 
 pytestmark = [
@@ -350,3 +351,27 @@ def test_without_prompt_toolkit_there_is_a_plain_prompt(shop: str, tmp_path: Pat
 def test_a_wide_document_is_transposed(prompt: Terminal) -> None:
     prompt.type("RETURN MERGE(FOR i IN 10..29 RETURN {[CONCAT('attribute', i)]: i})" + ENTER)
     assert "\nattribute10  10\nattribute11  11\n" in prompt.wait_for(r"^1 row,")
+
+
+@pytest.mark.parametrize("form", ["table", "json", "jsonl", "csv"])
+def test_a_long_number_keeps_its_digits(form: str, shop: str, capsys: pytest.CaptureFixture[str]) -> None:
+    long = "0.12345678901234567890123"
+    assert (
+        main(
+            [
+                "shell",
+                "--url",
+                shop,
+                "--namespace",
+                "shop",
+                "--format",
+                form,
+                "--param",
+                f"n={long}",
+                "-c",
+                "RETURN {n: @n}",
+            ]
+        )
+        == 0
+    )
+    assert long in capsys.readouterr().out

@@ -11,6 +11,7 @@ from typing import Any, Final
 import msgspec
 
 from themis import Change, ThemisError
+from themis_cli import exact_json
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.terminal.errors import format_error
 from themis_cli.terminal.text import escape_controls
@@ -86,10 +87,10 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _as_text(change: Change) -> bytes:
-    document = "" if change.document is None else f"  {msgspec.json.encode(change.document).decode()}"
+    document = "" if change.document is None else f"  {exact_json.encode(change.document).decode()}"
     if change.ends_transaction is None:
         return escape_controls(f"{change.type:<6}  {change.key}{document}").encode()
-    before = "" if change.before is None else f"  was {msgspec.json.encode(change.before).decode()}"
+    before = "" if change.before is None else f"  was {exact_json.encode(change.before).decode()}"
     entity = f"{change.urn.collection}/{change.key}"
     return escape_controls(f"{change.type:<6}  {change.transaction or '-':<16}  {entity}{document}{before}").encode()
 
@@ -97,7 +98,7 @@ def _as_text(change: Change) -> bytes:
 def _as_json(change: Change) -> bytes:
     members = {**msgspec.structs.asdict(change), "urn": str(change.urn)}
     omitted = _IMAGE_MEMBERS if change.ends_transaction is None else ()
-    return msgspec.json.encode({name: value for name, value in members.items() if name not in omitted})
+    return exact_json.encode({name: value for name, value in members.items() if name not in omitted})
 
 
 def _json_object(text: str) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""JSON for exports and imports, in which numbers keep all their digits, including trailing zeros."""
+"""The commands' JSON, in which numbers keep all their digits, including trailing zeros."""
 
 from __future__ import annotations
 

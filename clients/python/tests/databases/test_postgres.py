@@ -134,7 +134,12 @@ def test_odd_names_and_keys_lose_no_row(source: Source, url: str, copy: Copy, db
 
     books = db.collection("Bucher_100_x")
     assert sorted(row["_source_id"] for row in stored(db, books.name).values()) == sorted(keys)
-    assert books.get("a/b") == {"_source_id": "a/b", "a.b": None, "length(cm)": None, '%s"': None}
+    assert db.get("relational", books.name, "a/b") == {
+        "_source_id": "a/b",
+        "a.b": None,
+        "length(cm)": None,
+        '%s"': None,
+    }
     for column in ("a.b", "length(cm)"):
         books.insert({"_source_id": column, column: 1})
         with pytest.raises(UniqueViolation):
@@ -220,8 +225,8 @@ def test_a_plain_insert_gets_the_defaults_of_the_source(source: Source, url: str
     }
     assert set(re.findall(r"t\.c(\d+): its default is the time in UTC", said)) == {*"4569", "10", "11", "12"}
     assert "sequence loaded_id_seq continues after 7" in said
-    assert db.collection("loaded").insert({}) == "8"
-    assert db.collection("payments").insert({}).endswith("Z,2")
+    assert db.collection("loaded").insert({}).key == "8"
+    assert db.collection("payments").insert({}).key.endswith("Z,2")
     (new,) = db.query("INSERT {} INTO t RETURN NEW")
     returned = ", ".join(f"c{at}" for at in range(len(defaults)))
     source.execute("SET TimeZone = 'UTC'")

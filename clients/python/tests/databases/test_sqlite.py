@@ -219,7 +219,7 @@ DEFAULTS = """CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, at DATETIME 
 
 def test_a_plain_insert_gets_the_defaults_of_the_source(copy: Copy, db: ThemisClient) -> None:
     assert omitted(copy(save(DEFAULTS))) == {"default of t.here"}
-    assert (db.collection("t").insert({}), db.collection("u").insert({})) == ("10", "6")
+    assert (db.collection("t").insert({}).key, db.collection("u").insert({}).key) == ("10", "6")
     old, new = map(stored(db, "t").get, ("1", "10"))
     for column in ("at", "text", "day", "iso"):
         assert re.sub(r"\d", "0", new[column]) == re.sub(r"\d", "0", old[column])
@@ -235,7 +235,7 @@ def test_a_schema_file_keeps_generators(copy: Copy, db: ThemisClient, capfd: pyt
     assert main(["schema", "apply", "schema.yaml", url, f"--namespace={other}"]) == 0
     assert db.get_schema("t", namespace=other).generated == db.get_schema("t").generated
     with ThemisClient(db.endpoints, namespace=other) as new:
-        assert new.collection("t").insert({}) == "1"
+        assert new.collection("t").insert({}).key == "1"
 
 
 @pytest.mark.medium

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from clients.python.tests.files.test_round_trip_live import FORMATS, Themis, db, pytestmark, themis
-from themis import ForeignKeyDefinition, PutManyError, ThemisClient
+from themis import DocumentCollection, ForeignKeyDefinition, PutManyError, ThemisClient
 from themis_cli.files import deferred_rows, reader
 from themis_cli.files.batch_writer import BatchWriter
 from themis_cli.files.definition import set_foreign_keys
@@ -44,7 +44,9 @@ def load(themis: Themis, rows: Rows, *flags: str, status: int = 0) -> list[int]:
 
 
 def by_key(rows: Any) -> dict[str, Any]:
-    return {row["_key"]: row for row in rows}
+    """Rows, or the documents of a collection, without their revisions."""
+    found = rows.iterate() if isinstance(rows, DocumentCollection) else rows
+    return {row["_key"]: {name: value for name, value in row.items() if name != "_rev"} for row in found}
 
 
 def ring(name: str, size: int) -> Rows:
@@ -60,7 +62,7 @@ def test_the_first_row_gets_a_unique_value(way: str, themis: Themis, db: ThemisC
     if way == "import":
         load(themis, rows, status=1)
     elif way == "batch_put":
-        assert table.batch_put({row["_key"]: {"seat": row["seat"]} for row in rows}).ordered
+        assert db.batch_put("document", "t", {row["_key"]: {"seat": row["seat"]} for row in rows}).ordered
     else:
         with pytest.raises(PutManyError):
             table.put_many(rows)

@@ -116,7 +116,7 @@ def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project
     assert "s.yaml:6:7: the index n" in project.schema("apply", text, "--allow-drop", status=1)
     db.collection("a").delete("y")
     project.schema("apply", text, "--partial")
-    assert db.collection("old").get("k") == {}
+    assert db.get("document", "old", "k") == {}
     project.schema("apply", "collections: {old: drop}", "--partial", "--allow-drop")
     assert [one.name for one in db.list_collections()] == ["a"]
 

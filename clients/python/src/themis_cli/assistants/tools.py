@@ -6,13 +6,13 @@ import asyncio
 from collections.abc import Callable
 from typing import Annotated, Any, Final, TypeAlias
 
-import msgspec
 from mcp.server import MCPServer
 from mcp.server.mcpserver.exceptions import ToolError
 from mcp.types import ToolAnnotations
 from pydantic import Field
 
 from themis import ThemisError, __version__
+from themis_cli import exact_json
 from themis_cli.assistants.backend import ToolBackend
 
 __all__ = ["create_server"]
@@ -86,4 +86,4 @@ async def _call_tool(operation: Callable[..., Any], *arguments: Any) -> str:
         result = await asyncio.to_thread(operation, *arguments)
     except ThemisError as error:
         raise ToolError(str(error)) from error  # the library hides the message of other exceptions
-    return result if isinstance(result, str) else msgspec.json.encode(result).decode()
+    return result if isinstance(result, str) else exact_json.encode(result).decode()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, Final, cast
 
-import msgspec
+from themis_cli import exact_json
 
 __all__ = ["RESULT_CHARS_MAX", "abridge", "truncate_rows"]
 
@@ -14,8 +14,6 @@ RESULT_CHARS_MAX: Final = 20_000
 
 _TEXT_CHARS_MAX: Final = 500
 _ELEMENTS_MAX: Final = 20
-
-_encode: Final = msgspec.json.Encoder().encode
 
 
 def truncate_rows(
@@ -27,7 +25,7 @@ def truncate_rows(
     """Return the rows that fit. If some are omitted, `more` explains how to narrow the query."""
     shown: list[Any] = []
     for row in rows:
-        text = _encode(row).decode()
+        text = exact_json.encode(row).decode()
         budget -= len(text)
         if budget >= 0:
             shown.append(row)

@@ -164,7 +164,7 @@ class BatchWriter:
         """Create the missing documents in one transaction, and return the others."""
         with self._client.transaction() as transaction:
             collection = transaction.collection(self._collection)
-            stored = [collection.get(key) for key, _ in items]
+            stored = collection.get_many([key for key, _ in items])
             for item, old in zip(items, stored, strict=True):
                 if old is None:
                     collection.put(*item)

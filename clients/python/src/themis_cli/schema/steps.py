@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from decimal import Decimal
-from typing import Any, Final, cast
+from typing import Any, cast
 
 import msgspec
 from msgspec.structs import asdict, replace
 
 from themis import AlreadyExists, ThemisClient
+from themis_cli import exact_json
 from themis_cli.schema.definitions import (
     CollectionDefinition,
     GraphDefinition,
@@ -32,8 +33,6 @@ __all__ = [
     "drop_graph",
     "drop_index",
 ]
-
-_encode: Final = msgspec.json.Encoder(enc_hook=lambda exact: msgspec.Raw(repr(exact))).encode
 
 
 class Step(msgspec.Struct, frozen=True):
@@ -208,4 +207,4 @@ def _comparable(value: object) -> object:
 
 
 def _text(value: object) -> str:
-    return msgspec.json.format(_encode(value), indent=0).decode()
+    return msgspec.json.format(exact_json.encode(value), indent=0).decode()

@@ -8,6 +8,7 @@ from typing import Any
 import msgspec
 
 from themis import QueryLanguage, ThemisClient
+from themis_cli import exact_json
 from themis_cli.shell.cursor import QueryCursor
 from themis_cli.shell.statements import tokenize
 from themis_cli.shell.transaction import ShellTransaction, control_statement
@@ -79,6 +80,6 @@ def parse_parameter(text: str) -> tuple[str, Any]:
     if not name or not value.strip():
         raise ValueError('expected NAME=JSON, such as to="LAX"')
     try:
-        return name, msgspec.json.decode(value)
+        return name, exact_json.decode(value)
     except msgspec.DecodeError:
         raise ValueError(f'the value of {name} must be JSON, with strings in double quotes: {name}="LAX"') from None

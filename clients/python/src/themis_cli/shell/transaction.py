@@ -64,7 +64,7 @@ class ShellTransaction:
             self.roll_back()
             raise UsageError("Rolled back, because a statement of the transaction had failed. Nothing was written.")
         transaction, self._open = self._open, None
-        assert not isinstance(transaction, ShellScript), "a script is taken and run instead"
+        assert isinstance(transaction, DatabaseTransaction), "a script is taken and run instead"
         _commit(transaction)
         return "Committed."
 
@@ -92,7 +92,7 @@ class ShellTransaction:
         """Run a statement in the open transaction. Raises UsageError, QueryInterrupted and ThemisError."""
         if self._state == "failed":
             raise UsageError("The transaction has failed and runs no more statements; end it with ROLLBACK.")
-        assert not isinstance(self._open, ShellScript | None)
+        assert isinstance(self._open, DatabaseTransaction)
         try:
             with stop_on_interrupt(self._client, self._query_id, "Stopped. End the transaction with ROLLBACK."):
                 return self._open.query(text, params)
@@ -103,9 +103,9 @@ class ShellTransaction:
     def roll_back(self) -> bool:
         """Discard the open transaction; returns whether there was one."""
         transaction, self._open = self._open, None
-        if not isinstance(transaction, ShellScript | None):
+        if isinstance(transaction, DatabaseTransaction):
             with suppress(KeyboardInterrupt):  # a snapshot also expires by itself
-                transaction.__exit__(UsageError)
+                transaction.rollback()
         return transaction is not None
 
     def _begin(self, namespace: str, statement: str) -> None:
@@ -117,12 +117,12 @@ class ShellTransaction:
         read_only = statement == _READ_ONLY
         self._query_id, self._state = new_query_id(), "read only" if read_only else "transaction"
         client = self._client.with_options(namespace=namespace, query_id=self._query_id, timeout=WAIT_S)
-        self._open = client.transaction(read_only=read_only).__enter__()
+        self._open = client.transaction(read_only=read_only)
 
 
 def _commit(transaction: DatabaseTransaction) -> None:
     try:
-        transaction.__exit__(None)
+        transaction.commit()
     except KeyboardInterrupt:
         raise QueryInterrupted(_UNKNOWN) from None
     except ThemisError as error:

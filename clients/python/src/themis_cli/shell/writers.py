@@ -9,6 +9,7 @@ from typing import Any, Final, TextIO, TypeGuard
 
 import msgspec
 
+from themis_cli import exact_json
 from themis_cli.formulas import escape_formula
 from themis_cli.terminal.text import escape_controls
 
@@ -17,7 +18,6 @@ __all__ = ["WRITERS", "as_json", "is_object"]
 _SCALAR_COLUMN: Final = "value"
 """The column name for rows that are not objects."""
 
-_encode = msgspec.json.Encoder().encode
 _format = msgspec.json.format
 
 
@@ -28,7 +28,7 @@ def is_object(value: object) -> TypeGuard[dict[str, Any]]:
 
 def as_json(value: Any) -> str:
     """A value as JSON, on one line."""
-    return escape_controls(_format(_encode(value), indent=0).decode())
+    return escape_controls(_format(exact_json.encode(value), indent=0).decode())
 
 
 def _write_jsonl(rows: Iterable[Any], out: TextIO) -> None:
@@ -51,14 +51,14 @@ def _write_csv(rows: Iterable[Any], out: TextIO) -> None:
         for row in rows:
             record = row if is_object(row) else {_SCALAR_COLUMN: row}
             columns.update(dict.fromkeys(record))
-            spool.write(_encode(record) + b"\n")
+            spool.write(exact_json.encode(record) + b"\n")
         spool.seek(0)
         writer = csv.writer(_Lines(out))
         shown: Callable[[str], str] = escape_controls if out.isatty() else str
         if columns:
             writer.writerow([shown(escape_formula(name)) for name in columns])
         for line in spool:
-            record = msgspec.json.decode(line)
+            record = exact_json.decode(line)
             writer.writerow([shown(_cell(record.get(name))) for name in columns])
 
 
