@@ -9,7 +9,7 @@
 
 - name: deadline-restarted-per-attempt
   about: The deadline restarts with each attempt.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "return min(remaining, policy.attempt_timeout_s)"
   replace: "return min(call.timeout_s, policy.attempt_timeout_s)"
   cases:
@@ -27,7 +27,7 @@
 
 - name: another-request-id-for-the-error
   about: The error has a different request id from the one sent.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "\"X-Request-Id\": state.request_id}"
   replace: "\"X-Request-Id\": core.new_id()}"
   cases:
@@ -54,7 +54,7 @@
 
 - name: unsafe-write-repeated
   about: A write without a key is retried although it may have been applied.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "    return error, call.repeatable or not failure.sent\n"
   replace: "    return error, True\n"
   cases:
@@ -81,7 +81,7 @@
 
 - name: owner-not-followed
   about: A 421 causes a back-off instead of a redirect to the owner.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "if status == 421 and call.endpoint is None:"
   replace: "if status == 499 and call.endpoint is None:"
   cases:
@@ -106,7 +106,7 @@
 
 - name: unknown-outcome-not-told
   about: A lost connection does not mark a write's outcome as unknown.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "    if failure.sent and not call.operation.idempotent:\n"
   replace: "    if failure.kind is FailureKind.TIMEOUT and not call.operation.idempotent:\n"
   cases:
@@ -115,7 +115,7 @@
 
 - name: token-fetched-for-ever
   about: "Each 401 fetches another token."
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "if status == 401 and core.token_is_fetched and not token_renewed:"
   replace: "if status == 401 and core.token_is_fetched:"
   cases:
@@ -167,7 +167,7 @@
 
 - name: token-in-the-message
   about: "The error of a lost connection shows the token."
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "        f\"{endpoint.url}: {failure}\",\n        kind="
   replace: "        f\"{endpoint.url}: {failure} {core.token}\",\n        kind="
   cases:
@@ -175,7 +175,7 @@
 
 - name: idle-connection-that-closed-is-a-failure
   about: "A connection that the server closed while it was idle counts as a node that failed."
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "if failure.reused and repeatable and not stale_retried:"
   replace: "if failure.reused and not repeatable and not stale_retried:"
   cases:
@@ -260,7 +260,7 @@
 
 - name: shutdown-waited-out
   about: Calls wait for a node that is shutting down although others are available.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried):"
   replace: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried) and status == 0:"
   cases:
@@ -276,7 +276,7 @@
 
 - name: outage-never-doubles
   about: A shutting_down error resets the node's cooldown instead of doubling it.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "                router.record_failure(endpoint)\n            else:\n"
   replace: "                router.record_response(endpoint)\n                router.record_failure(endpoint)\n            else:\n"
   cases:
@@ -300,7 +300,7 @@
 
 - name: replicas-asked-again
   about: Items that a replica could not serve return to a replica when the leader rejects them.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "call.read.any_replica and not call.to_leader)"
   replace: "call.read.any_replica)"
   cases:
@@ -367,7 +367,7 @@
 
 - name: condition-lost-on-the-way-to-the-owner
   about: A redirected request loses its condition.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "redirect = None if call.once else _redirect_target(core, state, problem)\n"
   replace: "redirect = None if call.once else _redirect_target(core, state, problem); headers.pop(\"If-Match\", None)\n"
   cases:
@@ -375,7 +375,7 @@
 
 - name: doubt-forgotten
   about: Only the last attempt determines whether the outcome is unknown.
-  file: themis/core.py
+  file: themis/retry_loop.py
   find: "        outcome_unknown=state.outcome_unknown,\n    )\n    return error, call.repeatable"
   replace: "        outcome_unknown=failure.sent,\n    )\n    return error, call.repeatable"
   cases:

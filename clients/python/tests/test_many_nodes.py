@@ -9,12 +9,13 @@ import msgspec
 import pytest
 
 from clients.python.tests.test_core import ScriptedDriver, call
-from themis.core import OPERATION, Call, perform
+from themis.core import OPERATION, Call
 from themis.errors import ConfigurationError, LagExceeded, SessionNotReached
 from themis.flow import Send
 from themis.locality import Locality
 from themis.options import ReadOptions
 from themis.refresh import load_topology
+from themis.retry_loop import perform
 from themis.router import Router
 from themis.testing import problem_response
 from themis.topology import TopologyView

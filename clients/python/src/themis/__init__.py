@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from themis._generated.async_admin import AsyncAdmin as AsyncAdmin
+    from themis._generated.async_client import AsyncThemisClient as AsyncThemisClient
     from themis._generated.async_database import AsyncDatabase as AsyncDatabase
     from themis._generated.async_database_transaction import AsyncDatabaseTransaction as AsyncDatabaseTransaction
     from themis._generated.async_database_transaction import (
@@ -66,14 +67,21 @@ if TYPE_CHECKING:
     from themis._generated.models import UnreachableNode as UnreachableNode
     from themis._generated.models import VersionInfo as VersionInfo
     from themis.admin import Admin as Admin
-    from themis.async_client import AsyncThemisClient as AsyncThemisClient
     from themis.batch_result import BatchFailure as BatchFailure
     from themis.batch_result import BatchGetResult as BatchGetResult
     from themis.batch_result import BatchResult as BatchResult
     from themis.batch_result import PutManyResult as PutManyResult
     from themis.call_options import DocumentMatch as DocumentMatch
     from themis.call_options import DocumentPath as DocumentPath
+    from themis.call_options import FeedSettings as FeedSettings
+    from themis.call_options import IndexSettings as IndexSettings
+    from themis.call_options import PathSettings as PathSettings
     from themis.call_options import PendingWrite as PendingWrite
+    from themis.call_options import PointSettings as PointSettings
+    from themis.call_options import QuerySettings as QuerySettings
+    from themis.call_options import ReadSettings as ReadSettings
+    from themis.call_options import TraversalSettings as TraversalSettings
+    from themis.call_options import VectorSettings as VectorSettings
     from themis.call_options import WriteReceipt as WriteReceipt
     from themis.changes import AsyncChangeFeed as AsyncChangeFeed
     from themis.changes import Change as Change
@@ -153,6 +161,7 @@ if TYPE_CHECKING:
     from themis.search import FacetCount as FacetCount
     from themis.search import SearchHit as SearchHit
     from themis.search import SearchResult as SearchResult
+    from themis.search import SearchSettings as SearchSettings
     from themis.transport import TlsOptions as TlsOptions
     from themis.urn import InvalidUrn as InvalidUrn
     from themis.urn import Urn as Urn
@@ -210,6 +219,7 @@ __all__ = [
     "EntityNotFound",
     "ErrorCode",
     "FacetCount",
+    "FeedSettings",
     "Forbidden",
     "ForeignKey",
     "ForeignKeyDefinition",
@@ -221,6 +231,7 @@ __all__ = [
     "Hooks",
     "IdempotencyKeyReused",
     "IndexCreate",
+    "IndexSettings",
     "InvalidName",
     "InvalidUrn",
     "JoinToken",
@@ -238,8 +249,10 @@ __all__ = [
     "NotFound",
     "OutcomeUnknown",
     "Page",
+    "PathSettings",
     "PendingWrite",
     "Plan",
+    "PointSettings",
     "PositionExpired",
     "PreconditionFailed",
     "PutManyError",
@@ -248,9 +261,11 @@ __all__ = [
     "QueryError",
     "QueryLanguage",
     "QueryList",
+    "QuerySettings",
     "QueryStats",
     "QueryStopped",
     "QueryWarning",
+    "ReadSettings",
     "ReplicaStatus",
     "ReplicasSet",
     "RequestEnd",
@@ -264,6 +279,7 @@ __all__ = [
     "SchemaViolation",
     "SearchHit",
     "SearchResult",
+    "SearchSettings",
     "ServerError",
     "SessionNotReached",
     "ShardChanged",
@@ -279,12 +295,14 @@ __all__ = [
     "TransactionDocumentCollection",
     "TransactionEnded",
     "TransportError",
+    "TraversalSettings",
     "Unauthorized",
     "Unavailable",
     "UniqueViolation",
     "UnreachableNode",
     "UpdateOperators",
     "Urn",
+    "VectorSettings",
     "VersionInfo",
     "WriteReceipt",
     "WriteResult",
@@ -313,12 +331,15 @@ _MODULES = {
         "QueryLanguage", "QueryList", "QueryStats", "QueryStopped", "ReplicaStatus", "ReplicasSet", "ShardChanged",
         "Topology", "UnreachableNode", "VersionInfo",
     ],
-    "async_client": ["AsyncThemisClient"],
+    "_generated.async_client": ["AsyncThemisClient"],
     "batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
     "changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
     "client": ["ThemisClient"],
     "cluster": ["NodeHealth"],
-    "call_options": ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"],
+    "call_options": [
+        "DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt", "FeedSettings", "IndexSettings",
+        "PathSettings", "PointSettings", "QuerySettings", "ReadSettings", "TraversalSettings", "VectorSettings",
+    ],
     "connection": ["ConnectOptions", "connect", "connect_async"],
     "database": ["Database"],
     "database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],
@@ -344,7 +365,7 @@ _MODULES = {
     "query_result": ["Plan", "QueryWarning", "Rows"],
     "retry": ["RetryBudget", "RetryPolicy"],
     "row_stream": ["AsyncRowStream", "RowStream"],
-    "search": ["FacetCount", "SearchHit", "SearchResult"],
+    "search": ["FacetCount", "SearchHit", "SearchResult", "SearchSettings"],
     "transport": ["TlsOptions"],
     "urn": ["InvalidUrn", "Urn"],
 }  # fmt: skip

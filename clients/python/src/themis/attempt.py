@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis.colocation import PLACEMENT_HEADER
+from themis.core import Call, Core
 from themis.retry_limiter import RetryLimiter
 from themis.session import HEADER
 from themis.transport.message import Endpoint, Response
-
-if TYPE_CHECKING:
-    from themis.core import Call, Core
 
 __all__ = ["CallState", "choose_endpoint", "observe_headers", "update_routing", "with_placement", "with_session"]
 

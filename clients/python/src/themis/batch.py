@@ -39,7 +39,7 @@ from themis.batch_items import (
 )
 from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
 from themis.calls import key_header, timeout_of, with_query
-from themis.core import OPERATION, Call, Core, Reply, perform
+from themis.core import OPERATION, Call, Core, Reply
 from themis.documents import encode_for
 from themis.entities import WriteResult
 from themis.errors import (
@@ -54,6 +54,7 @@ from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.retry_limiter import RetryLimiter
+from themis.retry_loop import perform
 from themis.transport.message import Endpoint
 from themis.urn import parse_prefix
 

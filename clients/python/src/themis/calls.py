@@ -14,12 +14,13 @@ import msgspec
 
 from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
 from themis.cancellation import CancellationToken
-from themis.core import OPERATION, Call, Core, Reply, perform
+from themis.core import OPERATION, Call, Core, Reply
 from themis.filters import ELEMENTS
 from themis.flow import Flow
 from themis.json_codec import FloatHook, encode_request, json_decoder
 from themis.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
+from themis.retry_loop import perform
 from themis.session import HEADER
 from themis.urn import Urn
 

@@ -1,4 +1,4 @@
-"""The sync client. Its async twin is `themis.async_client`; a test keeps their surfaces equal."""
+"""The client, with a method for every operation."""
 
 from __future__ import annotations
 
@@ -6,10 +6,11 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
 from themis._generated.methods import OperationMethods
-from themis._generated.models import ChangeType, EntityList, Model
-from themis.arguments import build_core, namespace_of, read_options
+from themis._generated.models import ChangeType, Model
+from themis.arguments import namespace_of, read_options
 from themis.batch_methods import BatchMethods
 from themis.changes import ChangeFeed, ChangeReader
+from themis.client_core import build_core
 from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
 from themis.document_collection import DocumentCollection
@@ -49,7 +50,7 @@ class ThemisClient(
     ClusterMethods,
     OperationMethods,
 ):
-    """A blocking client for a ThemisDB cluster.
+    """A client for a ThemisDB cluster.
 
     One client serves all threads of a process and holds the connections, the topology and the retry budget. Close it,
     or use it as a context manager. Every call accepts `timeout` (seconds; by default the client's), which includes
@@ -63,12 +64,12 @@ class ThemisClient(
             documents may take a day, as long as its node responds to probes.
         max_retries: Retries per call after the first attempt. Failover counts only if you set this.
         token: A bearer token, or a callback that returns one (called once more after a 401). Without it and without
-            `user`, THEMIS_TOKEN.
+            `user`, THEMIS_TOKEN. The async client also awaits a callback.
         user: Instead of a token, the user to log in as. The client renews its session, and `close` ends it.
         password: The password of `user`.
         tls: Verification of https endpoints, and the client certificate.
         hooks: Observers of request starts, retries and ends.
-        transport: Replaces the default connection pool: a `Transport` or an httpx transport.
+        transport: Replaces the default connection pool: any `Transport`, or an httpx transport.
         pool_size: Maximum connections per node.
         connect_timeout: Seconds per connection attempt.
         retry: A full retry policy; overrides `max_retries`.
@@ -83,7 +84,7 @@ class ThemisClient(
         datacenter: The client's datacenter, as the nodes name it. Replica reads go to the nearest replica.
         rack: The client's rack in that datacenter.
         sessions: Whether replica reads reflect this client's earlier writes and reads.
-        model: The model assumed for IDs such as `users/alice`, instead of looking it up.
+        model: The model assumed for IDs such as `users/alice`, and that of a collection that a handle creates.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
     """
@@ -164,11 +165,11 @@ class ThemisClient(
         check_listing(page_size, include)
         where = namespace_of(self._core, namespace)
         read = read_options(self._core, consistency, max_lag_ms)
-
-        def fetch(at: str | None) -> EntityList:
-            return self._run(list_page(self._core, where, collection, page_size, include, at, read, timeout))
-
-        return EntityIterator(fetch, cursor)
+        return EntityIterator(
+            self._run,
+            lambda at: list_page(self._core, where, collection, page_size, include, at, read, timeout),
+            cursor,
+        )
 
     def changes(
         self,

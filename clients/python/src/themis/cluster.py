@@ -8,9 +8,10 @@ import msgspec
 
 from themis._generated.models import Topology
 from themis.calls import decode_body, timeout_of
-from themis.core import OPERATION, Call, Core, perform
+from themis.core import OPERATION, Call, Core
 from themis.errors import ConfigurationError, TimeoutError, TransportError
 from themis.flow import Flow
+from themis.retry_loop import perform
 from themis.topology import TopologyView
 from themis.transport.message import Endpoint
 

@@ -8,8 +8,8 @@ import weakref
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, TypedDict, TypeVar, Unpack
 
+from themis._generated.async_client import AsyncThemisClient
 from themis._generated.async_database import AsyncDatabase
-from themis.async_client import AsyncThemisClient
 from themis.client import ThemisClient
 from themis.database import Database
 from themis.hooks import Hooks

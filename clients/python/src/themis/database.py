@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
-from themis import frames, queries
+from themis import queries
 from themis.admin import Admin
 from themis.call_options import (
     FeedSettings,
@@ -21,8 +21,9 @@ from themis.core import Core
 from themis.database_transaction import DatabaseTransaction
 from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_collection import DocumentCollection
+from themis.frame_queries import query_frame
 from themis.options import Consistency, IdempotencyKey
-from themis.query_result import Plan, Rows, emit_warnings
+from themis.query_result import Plan, Rows
 from themis.row_stream import RowStream
 
 if TYPE_CHECKING:
@@ -165,24 +166,21 @@ class Database:
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pyarrow.Table:
         """Run an AQL query, and return an Arrow table with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "pyarrow"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
         return columns.table()
 
     def query_pandas(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pandas.DataFrame:
         """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "pandas"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
         return columns.to_pandas()
 
     def query_polars(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> polars.DataFrame:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
-        columns = self._run(frames.query(self._core_for(options), text, dict(params or {}), "polars"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
 
     def transaction(

@@ -20,6 +20,7 @@ from themis.filters import (
     ELEMENTS,
     Projection,
     SortOrder,
+    check_ranges,
     projection_members,
     sort_paths,
     with_patterns,
@@ -33,7 +34,6 @@ from themis.page import Page
 from themis.pydantic_models import dump_model, is_model, partial_members
 from themis.queries import CursorReader, Sender
 from themis.query_result import emit_warnings
-from themis.range_filters import check_ranges
 from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
 __all__ = ["DocumentQueries", "FieldPaths", "Filter", "UpdateOperators"]

@@ -13,7 +13,7 @@ import msgspec
 
 from themis.arrays import as_builtin
 from themis.calls import key_header, timeout_of
-from themis.core import OPERATION, Call, Core, Reply, perform
+from themis.core import OPERATION, Call, Core, Reply
 from themis.document_type import DocumentT
 from themis.documents import encode_for, has_only_revision, split_address
 from themis.errors import (
@@ -28,6 +28,7 @@ from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_addres
 from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
+from themis.retry_loop import perform
 from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 

@@ -50,9 +50,9 @@ from __future__ import annotations
 import builtins
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Final, cast
+from unicodedata import east_asian_width
 
 from themis.base_error import ThemisError
-from themis.query_position import source_excerpt
 
 if TYPE_CHECKING:
     from themis._generated.models import Violation
@@ -264,7 +264,7 @@ class QueryError(BadRequest):
         return _integer(self.problem.get("writes_executed")) or 0
 
     def __str__(self) -> str:
-        excerpt = source_excerpt(self.query, self.line or 0, self.column or 0)
+        excerpt = _source_excerpt(self.query, self.line or 0, self.column or 0)
         return f"{super().__str__()}\n{excerpt}" if excerpt else super().__str__()
 
 
@@ -595,3 +595,19 @@ def _text(value: object) -> str:
 
 def _integer(value: object) -> int | None:
     return value if isinstance(value, int) and not isinstance(value, bool) else None
+
+
+_SHOWN_CHARS: Final = 100
+
+
+def _source_excerpt(text: str, line: int, column: int) -> str:
+    """Return a line of the text with a caret under one character; empty if the position is out of range."""
+    lines = text.split("\n")
+    if not (1 <= line <= len(lines) and 1 <= column <= len(lines[line - 1]) + 1):
+        return ""
+    shown = lines[line - 1].rstrip("\r")
+    start = max(column - 1 - _SHOWN_CHARS // 2, 0)
+    before = shown[start : column - 1]
+    # Pad with whitespace of the same display width.
+    under = "".join("\t" if char == "\t" else "\u3000" if east_asian_width(char) in "FW" else " " for char in before)
+    return f"  {shown[start : start + _SHOWN_CHARS]}\n  {under}^ line {line}, column {column}"

@@ -14,7 +14,7 @@ import msgspec
 
 from themis.errors import ConfigurationError
 from themis.field_codec import UNTYPED, FieldCodec, codec_of
-from themis.range_filters import RANGE_OPERATORS
+from themis.filters import RANGE_OPERATORS
 from themis.standard_types import RealDateTypes
 
 __all__ = ["FieldTranslator"]

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis.errors import ConfigurationError
 
@@ -19,6 +19,7 @@ Projection: TypeAlias = str | Sequence[str] | Mapping[str, Any]
 ELEMENTS: Final = "elements"
 """The `array_matching` of every request with a filter. Nodes of release 0.7 have another default."""
 
+RANGE_OPERATORS: Final = ("$gt", "$gte", "$lt", "$lte")
 _FLAGS: Final = {re.IGNORECASE: "i", re.MULTILINE: "m", re.DOTALL: "s", re.VERBOSE: "x"}
 _ESCAPE_OR_GROUP: Final = re.compile(r"\\.|\(\?P<")
 _SERVER_SYNTAX: Final = {r"\Z": r"\z", r"\v": r"\x0b", "(?P<": "(?<"}
@@ -64,3 +65,36 @@ def projection_members(fields: Projection | None) -> dict[str, Any]:
     if isinstance(fields, Mapping) and not (fields and all(value == 1 for value in fields.values())):
         return {"projection": dict(fields)}
     return {} if fields is None else {"fields": [fields] if isinstance(fields, str) else list(fields)}
+
+
+class _Bound(NamedTuple):
+    path: str
+    value: Any
+
+
+def check_ranges(filter: Any, changes: Mapping[str, Any] | None = None) -> None:
+    """Raise ConfigurationError for a comparison that would be wrong."""
+    bounds = list(_bounds(filter))
+    if changes:
+        bounds += _bounds(changes.get("pull"))
+        bounds += [_Bound(*each) for name in ("min", "max") for each in dict(changes.get(name, ())).items()]
+    for path, value in bounds:
+        if isinstance(value, bytes | bytearray | memoryview):
+            raise ConfigurationError(
+                f"{path!r} is compared with bytes, whose base64 form has no order: store hex digits instead"
+            )
+
+
+def _bounds(filter: Any, path: str = "", depth: int = 0) -> Iterator[_Bound]:
+    if not hasattr(filter, "keys") or depth > _DEPTH_MAX:
+        return
+    for name, operand in filter.items():
+        if name in RANGE_OPERATORS:
+            yield _Bound(path, operand)
+        elif name in ("$and", "$or", "$nor") and operand.__class__ in (list, tuple):
+            for each in operand:
+                yield from _bounds(each, path, depth + 1)
+        elif name in ("$not", "$elemMatch"):
+            yield from _bounds(operand, path, depth + 1)
+        elif name not in ("$eq", "$ne", "$has"):
+            yield from _bounds(operand, f"{path}.{name}" if path else name, depth + 1)

@@ -12,7 +12,7 @@ import msgspec
 from themis.arrays import as_builtin
 from themis.arrow_documents import batch_to_documents
 from themis.errors import EncodingError
-from themis.frames import load
+from themis.frame_builder import load
 from themis.precise_times import plus_nanoseconds
 
 __all__ = ["Frame", "documents"]

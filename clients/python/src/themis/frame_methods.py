@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from themis import frames
+from themis.frame_queries import query_frame
 from themis.methods import Methods
 from themis.queries import merge_params
-from themis.query_result import emit_warnings
 
 if TYPE_CHECKING:
     import pandas
@@ -31,8 +30,7 @@ class FrameMethods(Methods):
             ImportError: pyarrow is not installed; the query was not run.
             EncodingError: Some rows are objects and some are not.
         """
-        columns = self._run(frames.query(self._core, text, merge_params(mapping, params), "pyarrow"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core, text, merge_params(mapping, params), "pyarrow"))
         return columns.table()
 
     def query_pandas(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> pandas.DataFrame:
@@ -41,12 +39,10 @@ class FrameMethods(Methods):
         Like `query_arrow`, except that mixed-type, object and array columns hold Python values. Integer columns with
         missing values stay integers (`Int64`).
         """
-        columns = self._run(frames.query(self._core, text, merge_params(mapping, params), "pandas"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core, text, merge_params(mapping, params), "pandas"))
         return columns.to_pandas()
 
     def query_polars(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> polars.DataFrame:
         """Run an AQL query like `query`, and return a Polars DataFrame with the columns of `query_arrow`."""
-        columns = self._run(frames.query(self._core, text, merge_params(mapping, params), "polars"))
-        emit_warnings(columns.warnings)
+        columns = self._run(query_frame(self._core, text, merge_params(mapping, params), "polars"))
         return columns.to_polars()

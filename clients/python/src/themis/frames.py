@@ -1,27 +1,16 @@
 """Converts rows to Arrow, pandas and Polars data frames.
 
-Rows are converted to Arrow columns one response at a time, and pandas and Polars read those. A column whose values have
-no common type, such as numbers and strings, holds the JSON of each.
-
 pyarrow, pandas and Polars are imported on first use.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from importlib import import_module
-from itertools import chain, islice
-from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, cast
+from collections.abc import Iterable
+from itertools import islice
+from typing import TYPE_CHECKING, Any
 
-import msgspec
-
-from themis.arrow_fields import JSON, metadata_of
-from themis.core import Core
-from themis.errors import EncodingError, ThemisError
-from themis.flow import Flow
-from themis.json_codec import encode_json
-from themis.queries import ROWS_MAX, full_result_reader
-from themis.query_result import QueryWarning, warnings_of
+from themis.frame_builder import FrameBuilder, load
+from themis.queries import ROWS_MAX
 
 if TYPE_CHECKING:
     import pandas
@@ -29,14 +18,6 @@ if TYPE_CHECKING:
     import pyarrow
 
 __all__ = ["to_arrow", "to_pandas", "to_polars"]
-
-Library: TypeAlias = Literal["pyarrow", "pandas", "polars"]
-
-_EXTRAS: Final[dict[Library, str]] = {"pyarrow": "arrow", "pandas": "pandas", "polars": "polars"}
-_VALUE: Final = "value"
-"""The column name for rows that are not objects."""
-_AS_JSON: Final = metadata_of(JSON)
-_decode: Final = msgspec.json.Decoder().decode
 
 
 def to_arrow(rows: Iterable[Any]) -> pyarrow.Table:
@@ -68,155 +49,8 @@ def to_polars(rows: Iterable[Any]) -> polars.DataFrame:
     return _build(rows).to_polars()
 
 
-def load(library: Library) -> Any:
-    """Import an optional dependency. The ImportError says how to install it."""
-    try:
-        return import_module(library)
-    except ImportError as error:
-        raise ImportError(f"this needs {library}: pip install 'themis-python[{_EXTRAS[library]}]'") from error
-
-
-def query(core: Core, text: str, params: dict[str, Any], library: Library) -> Flow[FrameBuilder]:
-    """Run a query into columns, holding only one response in row form at a time."""
-    load(library)  # fail before running the query, which may write
-    columns = FrameBuilder(for_pandas=library == "pandas")
-    reader, began = full_result_reader(core, text, params), core.clock()
-    reader.allow_restarts()
-    while True:
-        try:
-            extra = yield from reader.fetch(began)
-        except ThemisError as error:
-            if not reader.restart_after(error):
-                raise
-            columns = FrameBuilder(for_pandas=library == "pandas")
-            continue
-        columns.add(list(reader.rows))
-        reader.rows.clear()
-        if reader.is_exhausted:
-            columns.warnings = warnings_of(extra)
-            return columns
-
-
 def _build(rows: Iterable[Any], *, for_pandas: bool = False) -> FrameBuilder:
     columns, left = FrameBuilder(for_pandas=for_pandas), iter(rows)
     while part := list(islice(left, ROWS_MAX)):
         columns.add(part)
     return columns
-
-
-def _has_coerced_boolean(pyarrow: Any, type_: Any, values: list[Any]) -> bool:
-    """Whether Arrow has made 1.0 or 0.0 of a boolean, as it does among floats, at any depth."""
-    if pyarrow.types.is_floating(type_):
-        return bool in set(map(type, values))
-    if pyarrow.types.is_list(type_):
-        return _has_coerced_boolean(pyarrow, type_.value_type, list(chain.from_iterable(filter(None, values))))
-    return pyarrow.types.is_struct(type_) and any(
-        _has_coerced_boolean(pyarrow, field.type, [value.get(field.name) for value in values if value])
-        for field in type_
-    )
-
-
-class _Chunk(NamedTuple):
-    """Values of a column."""
-
-    array: Any
-    is_json: bool = False
-
-    def values(self) -> Iterator[Any]:
-        """The values as Python objects."""
-        values = self.array.to_pylist()
-        return (None if text is None else _decode(text) for text in values) if self.is_json else iter(values)
-
-
-class FrameBuilder:
-    """Accumulates batches of rows as Arrow columns.
-
-    Args:
-        for_pandas: Whether objects and arrays will become Python values. They are held as JSON until then, because
-            an Arrow struct would gain the attributes of all other objects in its column.
-
-    Attributes:
-        warnings: The query's warnings.
-    """
-
-    def __init__(self, *, for_pandas: bool = False) -> None:
-        self._pyarrow = load("pyarrow")
-        self._for_pandas = for_pandas
-        self._parts: list[tuple[int, dict[str, _Chunk]]] = []
-        self._has_objects: bool | None = None
-        self.warnings: list[QueryWarning] = []
-
-    def add(self, rows: Sequence[Any]) -> None:
-        """Append rows. Raises EncodingError if objects and non-objects are mixed."""
-        objects = self._objects(rows)
-        names = dict.fromkeys(chain.from_iterable(objects))
-        self._parts.append((len(rows), {name: self._chunk([row.get(name) for row in objects]) for name in names}))
-
-    def table(self) -> pyarrow.Table:
-        """Return the rows as an Arrow table."""
-        fields: list[Any] = []
-        arrays: list[Any] = []
-        for name, chunks in self._columns():
-            array, is_json = self._joined(chunks)
-            fields.append(self._pyarrow.field(name, array.type, metadata=_AS_JSON if is_json else None))
-            arrays.append(array)
-        return cast("pyarrow.Table", self._pyarrow.table(arrays, schema=self._pyarrow.schema(fields)))
-
-    def to_pandas(self) -> pandas.DataFrame:
-        """Return the rows as a pandas DataFrame."""
-        library = load("pandas")
-        columns = {name: self._series(library, *self._joined(chunks)) for name, chunks in self._columns()}
-        return cast("pandas.DataFrame", library.DataFrame(columns, copy=True))
-
-    def to_polars(self) -> polars.DataFrame:
-        """Return the rows as a Polars DataFrame."""
-        return cast("polars.DataFrame", load("polars").from_arrow(self.table()))
-
-    def _objects(self, rows: Sequence[Any]) -> Sequence[dict[str, Any]]:
-        """Return the rows as objects. A null row has no attributes and is compatible with either kind."""
-        kinds = {type(row) is dict for row in rows if row is not None}
-        if self._has_objects is None and kinds:
-            self._has_objects = True in kinds
-        if kinds - {self._has_objects}:
-            raise EncodingError("cannot build columns: some rows are objects and some are not")
-        if self._has_objects is False:
-            return [{_VALUE: row} for row in rows]
-        return rows if None not in rows else [row or {} for row in rows]
-
-    def _columns(self) -> Iterator[tuple[str, list[_Chunk]]]:
-        """Yield the columns in order of first appearance, with nulls for batches that lack them."""
-        for name in dict.fromkeys(chain.from_iterable(part for _, part in self._parts)):
-            yield name, [part.get(name) or _Chunk(self._pyarrow.nulls(count)) for count, part in self._parts]
-
-    def _joined(self, chunks: list[_Chunk]) -> _Chunk:
-        """The values of a column as one array, of a type that all of them have."""
-        null = self._pyarrow.null()
-        kinds = {(chunk.array.type, chunk.is_json) for chunk in chunks if chunk.array.type != null}
-        if len(kinds) <= 1:
-            ((type_, is_json),) = kinds or ((null, False),)
-            return _Chunk(self._pyarrow.chunked_array([chunk.array.cast(type_) for chunk in chunks], type_), is_json)
-        joined = self._chunk([value for chunk in chunks for value in chunk.values()])
-        return _Chunk(self._pyarrow.chunked_array([joined.array]), joined.is_json)
-
-    def _chunk(self, values: list[Any]) -> _Chunk:
-        try:
-            array = self._pyarrow.array(values)
-        except (self._pyarrow.ArrowException, OverflowError):  # no type holds them all
-            array = None
-        if array is not None and _has_coerced_boolean(self._pyarrow, array.type, values):
-            array = None
-        if array is not None and not (self._for_pandas and self._pyarrow.types.is_nested(array.type)):
-            return _Chunk(array)
-        texts = [None if value is None else encode_json(value).decode() for value in values]
-        return _Chunk(self._pyarrow.array(texts, self._pyarrow.string()), is_json=True)
-
-    def _series(self, library: Any, array: Any, is_json: bool) -> Any:
-        types = self._pyarrow.types
-        if is_json:
-            return library.Series(list(_Chunk(array, is_json).values()), dtype=object)
-        if array.null_count and types.is_integer(array.type):
-            # As floats, which pandas makes of them otherwise, they lose digits beyond 2^53.
-            return array.to_pandas(types_mapper={array.type: library.Int64Dtype()}.get)
-        if array.null_count and types.is_boolean(array.type):
-            return array.to_pandas(types_mapper={array.type: library.BooleanDtype()}.get)
-        return array.to_pandas()

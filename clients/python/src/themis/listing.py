@@ -7,8 +7,8 @@ buffered page, so leaving a `for` loop early leaks nothing.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from typing import Any, Final, Generic, Literal, Self
+from collections.abc import AsyncIterator, Callable, Iterator
+from typing import Any, Final, Generic, Literal, Self, TypeAlias
 
 import msgspec
 
@@ -17,13 +17,14 @@ from themis.calls import call_operation
 from themis.core import Core
 from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
-from themis.flow import Flow
+from themis.flow import AsyncRunner, Flow, Runner
 from themis.options import ReadOptions, check_name
 from themis.urn import Urn
 
 __all__ = ["AsyncEntityIterator", "EntityIterator", "ListedEntity"]
 
 _PAGE_SIZE_MAX: Final = 1000
+_PageReader: TypeAlias = Callable[[str | None], Flow[EntityList]]
 
 
 class ListedEntity(msgspec.Struct, Generic[DocumentT], frozen=True):
@@ -74,7 +75,8 @@ class EntityIterator(Iterator[ListedEntity[DocumentT]]):
     `cursor` is the start of the next page: pass it to `iterate(cursor=...)` to resume.
     """
 
-    def __init__(self, fetch: Callable[[str | None], EntityList], cursor: str | None) -> None:
+    def __init__(self, run: Runner, fetch: _PageReader, cursor: str | None) -> None:
+        self._run = run
         self._fetch = fetch
         self._pages = _PageBuffer(cursor)
 
@@ -91,7 +93,7 @@ class EntityIterator(Iterator[ListedEntity[DocumentT]]):
         while not pages.buffer:
             if not pages.more:
                 raise StopIteration
-            pages.add(self._fetch(pages.cursor))
+            pages.add(self._run(self._fetch(pages.cursor)))
         return pages.take()
 
     def close(self) -> None:
@@ -111,7 +113,8 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity[DocumentT]]):
     `cursor` is the start of the next page: pass it to `iterate(cursor=...)` to resume.
     """
 
-    def __init__(self, fetch: Callable[[str | None], Awaitable[EntityList]], cursor: str | None) -> None:
+    def __init__(self, run: AsyncRunner, fetch: _PageReader, cursor: str | None) -> None:
+        self._run = run
         self._fetch = fetch
         self._pages = _PageBuffer(cursor)
 
@@ -128,7 +131,7 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity[DocumentT]]):
         while not pages.buffer:
             if not pages.more:
                 raise StopAsyncIteration
-            pages.add(await self._fetch(pages.cursor))
+            pages.add(await self._run(self._fetch(pages.cursor)))
         return pages.take()
 
     async def aclose(self) -> None:

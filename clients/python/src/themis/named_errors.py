@@ -1,11 +1,11 @@
-"""Rewords the errors of the server with the key that the caller gave."""
+"""Rewords the errors of the server with the key that the caller gave, and builds those that the SDK foresees."""
 
 from __future__ import annotations
 
-from themis.errors import ApiError, DuplicateKey
+from themis.errors import ApiError, DuplicateKey, api_error
 from themis.keys import Address
 
-__all__ = ["duplicate_key", "with_detail", "with_name"]
+__all__ = ["duplicate_key", "local_error", "with_detail", "with_name"]
 
 
 def duplicate_key(error: ApiError, collection: str, key: str) -> ApiError:
@@ -32,3 +32,9 @@ def with_detail(error: ApiError, kind: type[ApiError], detail: str, **members: s
         problem={**error.problem, "detail": detail, **members},
         outcome_unknown=error.outcome_unknown,
     )
+
+
+def local_error(status: int, code: str, title: str, detail: str, **members: object) -> ApiError:
+    """The error that the server would respond with, for a problem found before the commit."""
+    problem = {"code": code, "status": status, "title": title, "detail": detail, **members}
+    return api_error(status, problem, attempts=0, request_id="-")

@@ -8,11 +8,10 @@ topology: a wrong URL should fail quickly.
 from __future__ import annotations
 
 from collections.abc import Set
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from themis._generated.operations import Operation
-    from themis.core import Core
+from themis._generated.operations import Operation
+from themis.core import Core
 
 __all__ = ["QUEUE_TIMEOUT", "RetryLimiter"]
 

@@ -13,7 +13,7 @@ from themis._generated.models import SearchOperator, VectorMetric
 from themis.arrays import Array, as_builtin
 from themis.call_options import ReadSettings
 from themis.calls import decode_body
-from themis.core import OPERATION, perform
+from themis.core import OPERATION
 from themis.declared_fields import declared_fields
 from themis.document_queries import DocumentQueries, FieldPaths, Filter
 from themis.document_type import DocumentT
@@ -21,6 +21,7 @@ from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.flow import Flow
 from themis.json_codec import decode_document
 from themis.query_result import QueryWarning, emit_warnings
+from themis.retry_loop import perform
 
 __all__ = ["FacetCount", "SearchHit", "SearchResult"]
 

@@ -23,7 +23,7 @@ import msgspec
 from themis import batch, entities, queries, transaction_requests
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis.calls import decode_body, key_header
-from themis.core import OPERATION, Call, Core, perform
+from themis.core import OPERATION, Call, Core
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.documents import split_address
@@ -41,12 +41,13 @@ from themis.flow import Flow
 from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis.model_patch import ModelPatch
-from themis.named_errors import duplicate_key, with_name
+from themis.named_errors import duplicate_key, local_error, with_name
 from themis.options import STRONG, check_choice
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, generate_key, primary_key_of
 from themis.pydantic_models import is_model
-from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, local_error
+from themis.retry_loop import perform
+from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.urn import Urn
 
 __all__ = ["STILL_RUNNING", "Attempt", "CollectionRef"]

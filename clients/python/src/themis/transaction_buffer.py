@@ -8,9 +8,10 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 import msgspec
 
 from themis._generated.models import TransactionRetry
-from themis.errors import ApiError, api_error
+from themis.errors import ApiError
 from themis.keys import Address
 from themis.merge_patch import apply_patch, compose_patches
+from themis.named_errors import local_error
 from themis.urn import Urn, UrnPrefix
 
 __all__ = [
@@ -21,7 +22,6 @@ __all__ = [
     "Operation",
     "StatementWrite",
     "TransactionBuffer",
-    "local_error",
 ]
 
 CascadeTiming: TypeAlias = Literal["immediate", "deferred"]
@@ -308,12 +308,6 @@ class TransactionBuffer:
             members += b',"is_update":true' if write.is_update else b""
         condition = b"" if version is None else b',"if_match":%d' % version
         return Operation(urn, b'{"urn":"%b",%b%b}' % (str(urn).encode(), members, condition))
-
-
-def local_error(status: int, code: str, title: str, detail: str, **members: object) -> ApiError:
-    """The error that the server would respond with, for a problem found before the commit."""
-    problem = {"code": code, "status": status, "title": title, "detail": detail, **members}
-    return api_error(status, problem, attempts=0, request_id="-")
 
 
 def _nothing_to_patch(where: Address) -> ApiError:

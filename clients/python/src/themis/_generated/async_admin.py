@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TypeVar
 
 from themis._generated.async_methods import AsyncAdminMethods
-from themis.async_client import AsyncThemisClient
+from themis._generated.async_client import AsyncThemisClient
 from themis.flow import Flow
 
 __all__ = ["AsyncAdmin"]

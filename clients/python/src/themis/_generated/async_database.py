@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
-from themis import frames, queries
+from themis import queries
 from themis._generated.async_admin import AsyncAdmin
 from themis.call_options import (
     FeedSettings,
@@ -22,13 +22,14 @@ from themis.call_options import (
     client_options,
 )
 from themis.changes import AsyncChangeFeed, ChangeReader
-from themis.async_client import AsyncThemisClient
+from themis._generated.async_client import AsyncThemisClient
 from themis.core import Core
 from themis._generated.async_database_transaction import AsyncDatabaseTransaction
 from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
+from themis.frame_queries import query_frame
 from themis.options import Consistency, IdempotencyKey
-from themis.query_result import Plan, Rows, emit_warnings
+from themis.query_result import Plan, Rows
 from themis.row_stream import AsyncRowStream
 
 if TYPE_CHECKING:
@@ -173,24 +174,21 @@ class AsyncDatabase:
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pyarrow.Table:
         """Run an AQL query, and return an Arrow table with a column for each attribute."""
-        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "pyarrow"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
         return columns.table()
 
     async def query_pandas(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pandas.DataFrame:
         """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
-        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "pandas"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
         return columns.to_pandas()
 
     async def query_polars(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> polars.DataFrame:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
-        columns = await self._run(frames.query(self._core_for(options), text, dict(params or {}), "polars"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
 
     async def transaction(

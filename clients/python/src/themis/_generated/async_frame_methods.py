@@ -8,10 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from themis import frames
+from themis.frame_queries import query_frame
 from themis.methods import AsyncMethods
 from themis.queries import merge_params
-from themis.query_result import emit_warnings
 
 if TYPE_CHECKING:
     import pandas
@@ -34,8 +33,7 @@ class AsyncFrameMethods(AsyncMethods):
             ImportError: pyarrow is not installed; the query was not run.
             EncodingError: Some rows are objects and some are not.
         """
-        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "pyarrow"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core, text, merge_params(mapping, params), "pyarrow"))
         return columns.table()
 
     async def query_pandas(
@@ -46,14 +44,12 @@ class AsyncFrameMethods(AsyncMethods):
         Like `query_arrow`, except that mixed-type, object and array columns hold Python values. Integer columns with
         missing values stay integers (`Int64`).
         """
-        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "pandas"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core, text, merge_params(mapping, params), "pandas"))
         return columns.to_pandas()
 
     async def query_polars(
         self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any
     ) -> polars.DataFrame:
         """Run an AQL query like `query`, and return a Polars DataFrame with the columns of `query_arrow`."""
-        columns = await self._run(frames.query(self._core, text, merge_params(mapping, params), "polars"))
-        emit_warnings(columns.warnings)
+        columns = await self._run(query_frame(self._core, text, merge_params(mapping, params), "polars"))
         return columns.to_polars()

@@ -35,7 +35,7 @@ _PART_BYTES_MAX: Final = 8 << 10
 _BATCH_BYTES_MAX: Final = 60 << 10
 _PARTS_MAX: Final = 64
 _PAUSE_S: Final = 60.0
-"""How long calls go alone after a proxy or an older node has refused a batch."""
+"""How long calls go alone after a proxy or a node has refused a batch."""
 _TRANSIENT_STATUSES: Final = frozenset({401, 429, 502, 503, 504})
 
 Outcome: TypeAlias = Response | Exception | None
@@ -83,7 +83,7 @@ class NodeQueue:
         self._open: dict[tuple[tuple[str, str], ...], Batch] = {}
 
     def observe(self, response: Response) -> Response:
-        """Learn from a response how many parts the node takes; a node before release 0.6 announces none."""
+        """Learn from a response how many parts the node takes; a proxy may drop that header."""
         limit = response.headers.get("themis-multiplex", "")
         self._parts_max = min(int(limit[:9]), _PARTS_MAX) if limit.isdecimal() else 0
         return response

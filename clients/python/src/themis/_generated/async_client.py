@@ -1,30 +1,35 @@
-"""The async client. Its sync twin is `themis.client`; a test keeps their surfaces equal."""
+"""The client, with a method for every operation.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
+from themis._generated.async_methods import AsyncOperationMethods
+from themis._generated.models import ChangeType, Model
+from themis.arguments import namespace_of, read_options
 from themis._generated.async_batch_methods import AsyncBatchMethods
+from themis.changes import AsyncChangeFeed, ChangeReader
+from themis.client_core import build_core
+from themis.client_state import ClientState
 from themis._generated.async_cluster_methods import AsyncClusterMethods
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis._generated.async_entity_methods import AsyncEntityMethods
-from themis._generated.async_frame_methods import AsyncFrameMethods
-from themis._generated.async_methods import AsyncOperationMethods
-from themis._generated.async_points_methods import AsyncPointsMethods
-from themis._generated.async_query_methods import AsyncQueryMethods
-from themis._generated.models import ChangeType, EntityList, Model
-from themis.arguments import build_core, namespace_of, read_options
-from themis.async_driver import AsyncDriver
-from themis.changes import AsyncChangeFeed, ChangeReader
-from themis.client_state import ClientState
 from themis.flow import Flow
+from themis._generated.async_frame_methods import AsyncFrameMethods
 from themis.hooks import Hooks
 from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis.options import TIMEOUT_S_DEFAULT, Consistency, Token
+from themis._generated.async_points_methods import AsyncPointsMethods
 from themis.queries import CursorReader, merge_params
+from themis._generated.async_query_methods import AsyncQueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
 from themis.row_stream import AsyncRowStream
+from themis.async_driver import AsyncDriver
 from themis.transaction import AsyncTransactionStarter
 from themis.transport.coalescing import CoalescingStreamTransport
 from themis.transport.message import AsyncTransport
@@ -49,11 +54,11 @@ class AsyncThemisClient(
     AsyncClusterMethods,
     AsyncOperationMethods,
 ):
-    """An asyncio client for a ThemisDB cluster.
+    """A client for a ThemisDB cluster.
 
     One client serves all tasks of an event loop and holds the connections, the topology and the retry budget. Close it,
-    or use it as an async context manager. Every call accepts `timeout` (seconds; by default the client's), which
-    includes retries, and raises the errors of `themis.errors`.
+    or use it as a context manager. Every call accepts `timeout` (seconds; by default the client's), which includes
+    retries, and raises the errors of `themis.errors`.
 
     Args:
         endpoints: One or more node URLs; others are discovered from the topology. Defaults to THEMIS_URL
@@ -62,13 +67,13 @@ class AsyncThemisClient(
         timeout: Seconds per call, including retries and waits. Unless it is given, a statement that writes many
             documents may take a day, as long as its node responds to probes.
         max_retries: Retries per call after the first attempt. Failover counts only if you set this.
-        token: A bearer token, or a sync or async callback that returns one (called once more after a 401).
-            Without it and without `user`, THEMIS_TOKEN.
+        token: A bearer token, or a callback that returns one (called once more after a 401). Without it and without
+            `user`, THEMIS_TOKEN. The async client also awaits a callback.
         user: Instead of a token, the user to log in as. The client renews its session, and `aclose` ends it.
         password: The password of `user`.
         tls: Verification of https endpoints, and the client certificate.
         hooks: Observers of request starts, retries and ends.
-        transport: Replaces the default connection pool: an `AsyncTransport` or an httpx transport.
+        transport: Replaces the default connection pool: any `AsyncTransport`, or an httpx transport.
         pool_size: Maximum connections per node.
         connect_timeout: Seconds per connection attempt.
         retry: A full retry policy; overrides `max_retries`.
@@ -78,12 +83,12 @@ class AsyncThemisClient(
         refresh_interval: Seconds between background topology refreshes.
         user_agent: Appended to the SDK's User-Agent.
         parallel: Maximum concurrent requests per batch.
-        consistency: The default read consistency: strong, bounded or eventual.
+        consistency: The default read consistency: strong, bounded, eventual or snapshot.
         max_lag_ms: With bounded consistency, the maximum replica lag in milliseconds.
         datacenter: The client's datacenter, as the nodes name it. Replica reads go to the nearest replica.
         rack: The client's rack in that datacenter.
         sessions: Whether replica reads reflect this client's earlier writes and reads.
-        model: The model assumed for IDs such as `users/alice`, instead of looking it up.
+        model: The model assumed for IDs such as `users/alice`, and that of a collection that a handle creates.
         discover: Whether to also use nodes from the topology, once they are reachable and verified to be in the same
             cluster. False uses only `endpoints`.
     """
@@ -164,11 +169,11 @@ class AsyncThemisClient(
         check_listing(page_size, include)
         where = namespace_of(self._core, namespace)
         read = read_options(self._core, consistency, max_lag_ms)
-
-        async def fetch(at: str | None) -> EntityList:
-            return await self._run(list_page(self._core, where, collection, page_size, include, at, read, timeout))
-
-        return AsyncEntityIterator(fetch, cursor)
+        return AsyncEntityIterator(
+            self._run,
+            lambda at: list_page(self._core, where, collection, page_size, include, at, read, timeout),
+            cursor,
+        )
 
     def changes(
         self,
@@ -236,7 +241,7 @@ class AsyncThemisClient(
     def collection(
         self, name: str, type: type[Any] | None = None, *, model: Model | None = None, namespace: str | None = None
     ) -> AsyncDocumentCollection[Any]:
-        """Return a handle to a collection, as `Database.collection` does. No request is sent.
+        """Return a handle to a collection, as `AsyncDatabase.collection` does. No request is sent.
 
         Args:
             name: The collection's name.
