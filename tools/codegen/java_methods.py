@@ -14,7 +14,7 @@ from functools import cached_property
 from itertools import product
 from typing import Final
 
-from themis.patterns import rule_of
+from themis._base.patterns import rule_of
 from tools.codegen.ir import Api, Named, Operation, Scalar
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options

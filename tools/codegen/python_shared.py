@@ -11,8 +11,8 @@ from tools.codegen.source import SpecError
 
 __all__ = ["SHARED", "copy_for_server"]
 
-SHARED: Final = ("names", "patterns", "placement", "urn")
-"""The modules, each of which imports none but these."""
+SHARED: Final = {"names": "names", "patterns": "_base/patterns", "placement": "placement", "urn": "urn"}
+"""The modules with their paths in the SDK, each of which imports none but these."""
 
 # The root of the SDK's errors is nothing to the server.
 _ROOT_IMPORT: Final = "\nfrom themis.errors import ThemisError\n"
@@ -25,5 +25,9 @@ def copy_for_server(text: str, name: str) -> str:
     for shared in SHARED:
         copy = copy.replace(f"from themis.{shared} import", f"from themis_server._generated.{shared} import")
     if "from themis." in copy or "ThemisError" in copy:
-        raise SpecError(f"themis/{name}.py is copied to the server, and may import none but {', '.join(SHARED)}")
-    return f"# Copied from clients/python/src/themis/{name}.py by `python -m tools.codegen`: do not edit.\n{copy}"
+        raise SpecError(
+            f"themis/{SHARED[name]}.py is copied to the server, and may import none but {', '.join(SHARED)}"
+        )
+    return (
+        f"# Copied from clients/python/src/themis/{SHARED[name]}.py by `python -m tools.codegen`: do not edit.\n{copy}"
+    )

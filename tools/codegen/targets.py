@@ -89,8 +89,8 @@ def generate(spec: Spec) -> dict[str, str]:
         files[f"{folder}/operations.py"] = emit_operations(api) if side == "server" else emit_client_operations(api)
         files[f"{folder}/errors.py"] = emit_errors(api, side)
     files |= _python_methods(api)
-    for name in SHARED:
-        text = copy_for_server((ROOT / _PYTHON_SDK / f"{name}.py").read_text(encoding="utf-8"), name)
+    for name, path in SHARED.items():
+        text = copy_for_server((ROOT / _PYTHON_SDK / f"{path}.py").read_text(encoding="utf-8"), name)
         files[f"server/src/themis_server/_generated/{name}.py"] = format_python(text, f"{name}.py")
     files[f"{_CONFORMANCE}/__init__.py"] = format_python(_CONFORMANCE_DOOR, "__init__.py")
     files[f"{_CONFORMANCE}/requests.py"] = emit_requests(api)

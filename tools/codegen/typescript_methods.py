@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from themis._base.patterns import rule_of
 from themis.errors import api_error
-from themis.patterns import rule_of
 from tools.codegen.ir import Alias, Api, Array, ErrorCodeInfo, FreeMap, Named, Operation, Scalar, Struct, Type
 from tools.codegen.methods import RETURNED_FORMS, Argument, Method, Place, read_methods
 from tools.codegen.typescript_models import type_text

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Generic, TypeVar, overload
 
-from themis.batch_outcomes import BatchFailure, PutManyResult
-from themis.document_type import DocumentT
+from themis._base.batch_outcomes import BatchFailure, PutManyResult
+from themis._base.document_type import DocumentT
 from themis.entities import Entity
 from themis.errors import BatchError, EncodingError, summarize_failures
 from themis.urn import Urn

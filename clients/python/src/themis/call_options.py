@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any, Final, Generic, TypeAlias, TypedDict
 
+from themis._base.document_type import DocumentT
 from themis._generated.models import ChangeType, EdgeDirection, IndexScope, IndexType, TimeUnit, VectorMetric
 from themis.arguments import keys_of
-from themis.document_type import DocumentT
 from themis.entities import WriteResult
 from themis.errors import ConfigurationError
 from themis.keys import EntityKey

@@ -12,8 +12,8 @@ from urllib.parse import quote
 
 import msgspec
 
+from themis._base.cancellation import CancellationToken
 from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
-from themis.cancellation import CancellationToken
 from themis.core import OPERATION, Call, Core, Reply
 from themis.filters import ELEMENTS
 from themis.flow import Flow

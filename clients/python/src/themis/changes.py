@@ -12,13 +12,13 @@ from typing import Any, Final, Generic, Self, cast
 
 import msgspec
 
+from themis._base.cancellation import CancellationToken, WaitCanceled
+from themis._base.document_type import DocumentT
 from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
 from themis.arguments import encode_filter, namespace_of
 from themis.calls import Value, call_operation, timeout_of
-from themis.cancellation import CancellationToken, WaitCanceled
 from themis.core import Core
 from themis.document_codec import DocumentCodec
-from themis.document_type import DocumentT
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
 from themis.filters import ELEMENTS
 from themis.flow import Flow, Sleep

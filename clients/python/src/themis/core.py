@@ -13,8 +13,8 @@ from typing import Any, Final, Protocol
 
 import msgspec
 
+from themis._base.cancellation import CancellationToken
 from themis._generated.operations import OPERATIONS, Operation
-from themis.cancellation import CancellationToken
 from themis.colocation import PlacementCache
 from themis.errors import (
     ApiError,

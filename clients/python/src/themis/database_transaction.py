@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Generic, NoReturn, Self, TypeVar, Unpack, overload
 
 from themis import queries
+from themis._base.document_type import DocumentT
 from themis.bulk_writes import items_of
 from themis.call_options import (
     UNCONDITIONAL,
@@ -19,7 +20,6 @@ from themis.call_options import (
 from themis.document_codec import DocumentCodec
 from themis.document_collection import DocumentCollection
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
-from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
 from themis.filters import Projection, SortOrder
 from themis.flow import Flow, Runner

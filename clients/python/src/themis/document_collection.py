@@ -9,6 +9,7 @@ from contextlib import suppress
 from typing import Any, Generic, TypeVar, Unpack, overload
 
 from themis import batch, entities, patches
+from themis._base.document_type import DocumentT
 from themis._generated.methods import OperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.arguments import read_options
@@ -36,7 +37,6 @@ from themis.changes import ChangeFeed, ChangeReader
 from themis.collection_model import ModelDetector
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
-from themis.document_type import DocumentT
 from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.filters import Projection, SortOrder

@@ -11,10 +11,10 @@ from uuid import NAMESPACE_OID, uuid4, uuid5
 
 import msgspec
 
+from themis._base.document_type import DocumentT
 from themis.arrays import as_builtin
 from themis.calls import key_header, timeout_of
 from themis.core import OPERATION, Call, Core, Reply
-from themis.document_type import DocumentT
 from themis.documents import encode_for, has_only_revision, split_address
 from themis.errors import (
     ConfigurationError,

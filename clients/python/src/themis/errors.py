@@ -52,11 +52,11 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Final, cast
 from unicodedata import east_asian_width
 
-from themis.base_error import ThemisError
+from themis._base.base_error import ThemisError
 
 if TYPE_CHECKING:
+    from themis._base.batch_outcomes import BatchFailure, PutManyResult
     from themis._generated.models import Violation
-    from themis.batch_outcomes import BatchFailure, PutManyResult
 
 __all__ = [
     "AlreadyExists",

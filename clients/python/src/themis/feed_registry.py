@@ -10,7 +10,7 @@ from collections.abc import Generator
 from contextlib import contextmanager
 from typing import Final
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 
 __all__ = ["LONG_POLLS_MAX", "FeedRegistry"]
 

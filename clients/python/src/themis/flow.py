@@ -12,7 +12,7 @@ from typing import Any, Protocol, TypeAlias, TypeVar
 
 import msgspec
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 from themis.transport.message import Request
 
 __all__ = ["AsyncRunner", "Effect", "FetchToken", "Flow", "Gather", "LoadTopology", "Runner", "Send", "Sleep"]

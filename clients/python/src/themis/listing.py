@@ -12,10 +12,10 @@ from typing import Any, Final, Generic, Literal, Self, TypeAlias
 
 import msgspec
 
+from themis._base.document_type import DocumentT
 from themis._generated.models import EntityList
 from themis.calls import call_operation
 from themis.core import Core
-from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
 from themis.flow import AsyncRunner, Flow, Runner
 from themis.options import ReadOptions, check_name

@@ -12,13 +12,13 @@ from typing import Final
 
 import msgspec
 
+from themis._base.patterns import USER_NAME
 from themis._generated.models import AccessTokenCreated
 from themis.core import OPERATION, Call, Core, Reply
 from themis.errors import ClientClosed, ConfigurationError, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger
 from themis.options import check_text, check_token
-from themis.patterns import USER_NAME
 from themis.retry_loop import perform
 
 __all__ = ["PasswordLogin"]

@@ -12,10 +12,10 @@ from uuid import UUID
 
 import msgspec
 
+from themis._base.patterns import rule_of
 from themis._generated.models import Model, QueryRequest
 from themis.errors import ConfigurationError
 from themis.hooks import Hooks
-from themis.patterns import rule_of
 from themis.retry import RetryBudget, RetryPolicy
 from themis.transport.message import Endpoint
 from themis.urn import MODELS

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from themis.document_type import DocumentT
+from themis._base.document_type import DocumentT
 
 __all__ = ["Page"]
 

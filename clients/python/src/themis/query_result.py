@@ -7,8 +7,8 @@ import warnings
 from collections.abc import Iterable, Sequence
 from typing import Final, Generic
 
+from themis._base.document_type import RowT
 from themis._generated.models import QueryExtra, QueryPlan, QueryStats
-from themis.document_type import RowT
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
 

@@ -14,9 +14,9 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import suppress
 from typing import Any, Final, Self, TypeAlias
 
+from themis._base.document_type import RowT
 from themis._generated.models import QueryExtra, QueryStats
 from themis.core import Core
-from themis.document_type import RowT
 from themis.errors import ClientClosed, ThemisError
 from themis.flow import Flow
 from themis.hooks import logger

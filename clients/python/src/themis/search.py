@@ -8,6 +8,7 @@ from typing import Any, Final, Generic
 
 import msgspec
 
+from themis._base.document_type import DocumentT
 from themis._generated import models
 from themis._generated.models import SearchOperator, VectorMetric
 from themis.arrays import Array, as_builtin
@@ -16,7 +17,6 @@ from themis.calls import decode_body
 from themis.core import OPERATION
 from themis.declared_fields import declared_fields
 from themis.document_queries import DocumentQueries, FieldPaths, Filter
-from themis.document_type import DocumentT
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.flow import Flow
 from themis.json_codec import decode_document

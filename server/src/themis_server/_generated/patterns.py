@@ -1,4 +1,4 @@
-# Copied from clients/python/src/themis/patterns.py by `python -m tools.codegen`: do not edit.
+# Copied from clients/python/src/themis/_base/patterns.py by `python -m tools.codegen`: do not edit.
 """The regular expressions of the API, in words for error messages. One definition for the server and the SDKs."""
 
 from __future__ import annotations

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Generic, NoReturn, Self, TypeVar, Unpack, overload
 
 from themis import queries
+from themis._base.document_type import DocumentT
 from themis.bulk_writes import async_items_of
 from themis.call_options import (
     UNCONDITIONAL,
@@ -24,7 +25,6 @@ from themis.call_options import (
 from themis.document_codec import DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
-from themis.document_type import DocumentT
 from themis.errors import ConfigurationError
 from themis.filters import Projection, SortOrder
 from themis.flow import Flow, AsyncRunner

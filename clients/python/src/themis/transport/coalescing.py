@@ -14,7 +14,7 @@ from collections import defaultdict
 from functools import partial
 from queue import Empty, SimpleQueue
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 from themis.transport.message import FailureKind, Request, Response, TransportFailure
 from themis.transport.multiplex import Batch, NodeQueue, Outcome, Part, may_share
 from themis.transport.sockets import SocketTransport

@@ -8,7 +8,7 @@ import time
 from dataclasses import dataclass
 from typing import Final
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 from themis.errors import ClientClosed
 from themis.transport.message import AsyncTransport, FailureKind, Request, Response, Transport, TransportFailure
 

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 
 __all__ = [
     "AsyncTransport",

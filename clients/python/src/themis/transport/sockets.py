@@ -18,7 +18,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Final
 
-from themis.cancellation import CancellationToken
+from themis._base.cancellation import CancellationToken
 from themis.errors import ClientClosed, ConfigurationError
 from themis.transport.addresses import connect
 from themis.transport.http1 import ResponseParser, request_head

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from themis.base_error import ThemisError
+from themis._base.base_error import ThemisError
 
 __all__ = ["BatchFailure", "PutManyResult"]
 
