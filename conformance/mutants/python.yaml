@@ -439,7 +439,7 @@
 
 - name: patches-always-composed
   about: "An object in a second patch is merged with what the first one removed."
-  file: themis/merge_patch.py
+  file: themis/_codec/merge_patch.py
   find: "if name not in first or not isinstance(value, dict):"
   replace: "if not isinstance(first.get(name), dict) or not isinstance(value, dict):"
   cases:

@@ -287,14 +287,14 @@ class _Emitter:
 _IMPORTS: Final = {
     "collections.abc": ("Sequence",),
     "typing": ("Any", "Literal", "cast"),
-    "themis.arrays": ("Array", "as_builtin"),
+    "themis._codec.arrays": ("Array", "as_builtin"),
     "themis.calls": ("call_operation", "fetch_all_pages"),
     "themis.keys": ("as_urn",),
     "themis.methods": ("Methods",),
     "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("resolve_collection_arguments", "decode_series"),
     "themis.provisioning": ("or_existing", "until_converted", "until_ready"),
-    "themis.schemas": ("Shape", "to_json_schema"),
+    "themis._codec.schemas": ("Shape", "to_json_schema"),
     "themis.arguments": ("encode_filter", "encode_values", "namespace_of", "read_options", "resolve_alias"),
     "themis.urn": ("Urn",),
 }

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.medium
 PROGRAM = """
 import dataclasses, threading, typing
 import msgspec
-from themis.json_codec import json_decoder
+from themis._codec.json_codec import json_decoder
 
 suspended, resume = threading.Event(), threading.Event()
 

@@ -17,9 +17,9 @@ from pydantic import BaseModel, Field, PlainSerializer, create_model, field_seri
 
 import themis
 from themis import ConfigurationError, EncodingError
+from themis._codec.json_codec import decode_document, encode_document
 from themis.bulk_writes import items_of
 from themis.document_codec import DocumentCodec
-from themis.json_codec import decode_document, encode_document
 from themis.target import url_options
 from themis.testing import FakeTransport, json_response
 

@@ -28,8 +28,8 @@ from themis import (
     TimeoutError,
     read_as,
 )
-from themis.frame_documents import documents
-from themis.json_codec import encode_document
+from themis._codec.frame_documents import documents
+from themis._codec.json_codec import encode_document
 from themis.testing import FakeTransport, json_response
 
 NOON = datetime(2026, 3, 1, 12, tzinfo=UTC)

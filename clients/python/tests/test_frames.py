@@ -18,7 +18,7 @@ import pytest
 from clients.python.tests.conftest import Connect
 from clients.python.tests.scripted_queries import STATS
 from themis import EncodingError, QueryWarning
-from themis.frame_documents import documents
+from themis._codec.frame_documents import documents
 from themis.frames import FrameBuilder, to_arrow, to_pandas, to_polars
 from themis.testing import FakeTransport, Request, Response, json_response
 

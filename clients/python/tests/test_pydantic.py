@@ -17,10 +17,10 @@ import pytest
 from pydantic import AliasPath, BaseModel, BeforeValidator, Field, PlainSerializer, PlainValidator, create_model
 
 from themis import EncodingError, ThemisClient, read_as
-from themis.json_codec import encode_document
-from themis.pydantic_models import dump_model
+from themis._codec.json_codec import encode_document
+from themis._codec.pydantic_models import dump_model
+from themis._codec.typed_decoding import decoder_of
 from themis.testing import FakeTransport, json_response, problem_response
-from themis.typed_decoding import decoder_of
 
 T = TypeVar("T")
 BINARY, EXACT = b"\xfb\xff\x00", Decimal("2.000000000000000007")

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from themis import ConfigurationError
-from themis.schemas import to_json_schema
+from themis._codec.schemas import to_json_schema
 
 
 class Guest:

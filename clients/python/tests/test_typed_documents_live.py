@@ -12,7 +12,7 @@ from pydantic.alias_generators import to_camel
 
 from clients.python.tests.conftest import bare
 from themis import ConfigurationError, DuplicateKey, PreconditionFailed, ThemisClient
-from themis.field_aliases import FieldTranslator
+from themis._codec.field_aliases import FieldTranslator
 
 
 @dataclass(slots=True)

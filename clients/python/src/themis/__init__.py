@@ -19,6 +19,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from themis._codec.json_codec import read_as as read_as
     from themis._generated.async_admin import AsyncAdmin as AsyncAdmin
     from themis._generated.async_client import AsyncThemisClient as AsyncThemisClient
     from themis._generated.async_database import AsyncDatabase as AsyncDatabase
@@ -143,7 +144,6 @@ if TYPE_CHECKING:
     from themis.hooks import RequestEnd as RequestEnd
     from themis.hooks import RequestRetry as RequestRetry
     from themis.hooks import RequestStart as RequestStart
-    from themis.json_codec import read_as as read_as
     from themis.listing import AsyncEntityIterator as AsyncEntityIterator
     from themis.listing import EntityIterator as EntityIterator
     from themis.listing import ListedEntity as ListedEntity
@@ -357,7 +357,7 @@ _MODULES = {
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],
-    "json_codec": ["read_as"],
+    "_codec.json_codec": ["read_as"],
     "listing": ["AsyncEntityIterator", "EntityIterator", "ListedEntity"],
     "names": ["InvalidName"],
     "page": ["Page"],

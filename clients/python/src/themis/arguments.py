@@ -7,11 +7,11 @@ from typing import Any, cast
 
 import msgspec
 
-from themis.arrays import as_builtin
+from themis._codec.arrays import as_builtin
+from themis._codec.filters import check_ranges, with_patterns
+from themis._codec.json_codec import Document, encode_document
 from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.filters import check_ranges, with_patterns
-from themis.json_codec import Document, encode_document
 from themis.options import (
     Consistency,
     ReadOptions,

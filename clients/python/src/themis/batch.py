@@ -24,6 +24,7 @@ from uuid import UUID
 import msgspec
 from xxhash import xxh64_hexdigest
 
+from themis._codec.json_codec import Document, json_decoder
 from themis._generated.models import BatchItem, BatchResponse, ItemError
 from themis._generated.operations import Operation
 from themis.batch_items import (
@@ -49,7 +50,6 @@ from themis.errors import (
     TooLarge,
 )
 from themis.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
-from themis.json_codec import Document, json_decoder
 from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from themis import batch
+from themis._codec.json_codec import Document
 from themis._generated.models import Model
 from themis.arguments import delete_entries, keys_of, namespace_of, put_entries, read_options
 from themis.batch import PutItems
 from themis.batch_result import BatchGetResult, BatchResult
 from themis.entities import WriteResult
-from themis.json_codec import Document
 from themis.keys import EntityKey, keys_in
 from themis.methods import Methods
 from themis.options import Consistency, IdempotencyKey

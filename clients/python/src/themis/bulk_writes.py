@@ -8,13 +8,13 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from typing import Any
 
-from themis import frame_documents
+from themis._codec import frame_documents
+from themis._codec.frame_documents import Frame
 from themis.batch import put_encoded
 from themis.collection_model import ModelDetector
 from themis.core import Core
 from themis.errors import ThemisError
 from themis.flow import AsyncRunner, Flow, Runner
-from themis.frame_documents import Frame
 from themis.primary_keys import find_schema
 from themis.put_many import Batch, BulkLoader, Documents, Outcome
 

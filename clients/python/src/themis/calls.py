@@ -13,11 +13,11 @@ from urllib.parse import quote
 import msgspec
 
 from themis._base.cancellation import CancellationToken
+from themis._codec.filters import ELEMENTS
+from themis._codec.json_codec import FloatHook, encode_request, json_decoder
 from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
 from themis.core import OPERATION, Call, Core, Reply
-from themis.filters import ELEMENTS
 from themis.flow import Flow
-from themis.json_codec import FloatHook, encode_request, json_decoder
 from themis.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
 from themis.retry_loop import perform

@@ -14,6 +14,7 @@ from typing import Any, Final, Protocol
 import msgspec
 
 from themis._base.cancellation import CancellationToken
+from themis._codec.exact_float import parse_float
 from themis._generated.operations import OPERATIONS, Operation
 from themis.colocation import PlacementCache
 from themis.errors import (
@@ -21,7 +22,6 @@ from themis.errors import (
     TransportError,
     api_error,
 )
-from themis.exact_float import parse_float
 from themis.feed_registry import FeedRegistry
 from themis.flow import Flow
 from themis.hooks import HookList

@@ -8,17 +8,17 @@ from typing import Any, Final, get_origin
 
 import msgspec
 
+from themis._codec.declared_fields import declared_fields
+from themis._codec.field_aliases import FieldTranslator
+from themis._codec.field_codec import codec_of
+from themis._codec.json_codec import encode_document
+from themis._codec.pydantic_models import changed_fields, is_model, partial_members
+from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 from themis.core import Core
-from themis.declared_fields import declared_fields
 from themis.documents import stored_fields
 from themis.errors import ConfigurationError
-from themis.field_aliases import FieldTranslator
-from themis.field_codec import codec_of
-from themis.json_codec import encode_document
 from themis.model_patch import ModelPatch
-from themis.pydantic_models import changed_fields, is_model, partial_members
 from themis.query_result import Rows, emit_warnings
-from themis.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 
 __all__ = ["UNTYPED_CODEC", "DocumentCodec"]
 

@@ -14,11 +14,11 @@ from uuid import UUID
 
 import msgspec
 
+from themis._codec.json_codec import Document, encode_document
+from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES
 from themis.errors import ConfigurationError
-from themis.json_codec import Document, encode_document
 from themis.keys import Address, CollectionKeys, keys_in
 from themis.names import Key
-from themis.typed_decoding import SYSTEM_ATTRIBUTES
 
 __all__ = ["encode_for", "has_only_revision", "split_address", "split_key", "stored_fields"]
 

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.json_codec import encode_document
+from themis._codec.json_codec import encode_document
 from themis.keys import is_urn
 from themis.urn import Urn
 

@@ -12,7 +12,9 @@ from uuid import NAMESPACE_OID, uuid4, uuid5
 import msgspec
 
 from themis._base.document_type import DocumentT
-from themis.arrays import as_builtin
+from themis._codec.arrays import as_builtin
+from themis._codec.json_codec import Document, FloatHook, decode_document, encode_document
+from themis._codec.typed_decoding import decoder_of
 from themis.calls import key_header, timeout_of
 from themis.core import OPERATION, Call, Core, Reply
 from themis.documents import encode_for, has_only_revision, split_address
@@ -23,13 +25,11 @@ from themis.errors import (
     SchemaViolation,
 )
 from themis.flow import Flow
-from themis.json_codec import Document, FloatHook, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
 from themis.named_errors import duplicate_key, with_name
 from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
 from themis.retry_loop import perform
-from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 
 __all__ = ["NOT_MODIFIED", "Entity", "IfMatch", "NotModified", "VersionMatch", "WriteResult"]

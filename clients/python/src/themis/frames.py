@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
-from themis.frame_builder import FrameBuilder, load
+from themis._codec.frame_builder import FrameBuilder, load
 from themis.queries import ROWS_MAX
 
 if TYPE_CHECKING:

@@ -6,10 +6,10 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from themis._codec.json_codec import decode_document, encode_document
+from themis._codec.merge_patch import apply_patch
+from themis._codec.pydantic_models import dump_model, obsolete_members
 from themis.documents import stored_fields
-from themis.json_codec import decode_document, encode_document
-from themis.merge_patch import apply_patch
-from themis.pydantic_models import dump_model, obsolete_members
 
 __all__ = ["ModelPatch"]
 

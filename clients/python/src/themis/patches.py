@@ -12,18 +12,18 @@ from typing import Any
 import msgspec
 
 from themis import entities
+from themis._codec.json_codec import Document, decode_document
+from themis._codec.pydantic_models import is_model
 from themis.calls import timeout_of
 from themis.core import Call, Core, Reply
 from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.entities import EntityRef, IfMatch, WriteResult
 from themis.errors import PreconditionFailed
 from themis.flow import Flow, Sleep
-from themis.json_codec import Document, decode_document
 from themis.keys import Address, resolve_address
 from themis.model_patch import ModelPatch
 from themis.named_errors import local_error
 from themis.options import IdempotencyKey
-from themis.pydantic_models import is_model
 from themis.retry_loop import perform
 
 __all__ = ["patch"]

@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 from math import inf
 from typing import Any, Final, TypeAlias, cast
 
+from themis._codec.arrays import as_builtin
 from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
 from themis.arguments import namespace_of
-from themis.arrays import as_builtin
 from themis.calls import call_operation
 from themis.core import Core
 from themis.errors import ConfigurationError

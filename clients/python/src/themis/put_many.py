@@ -18,6 +18,8 @@ from uuid import UUID
 
 import msgspec
 
+from themis._codec.frame_documents import Frame
+from themis._codec.json_codec import Document, encode_document
 from themis._generated.models import CollectionSchema
 from themis.batch_items import Item, put_item
 from themis.batch_result import BatchFailure, BatchResult, PutManyResult
@@ -30,8 +32,6 @@ from themis.errors import (
     SchemaViolation,
     ThemisError,
 )
-from themis.frame_documents import Frame
-from themis.json_codec import Document, encode_document
 from themis.keys import CollectionKeys, EntityKey
 from themis.names import Key
 from themis.primary_keys import offered_key, primary_key_of

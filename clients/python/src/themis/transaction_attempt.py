@@ -21,6 +21,8 @@ from weakref import ref
 import msgspec
 
 from themis import batch, entities, queries, transaction_requests
+from themis._codec.json_codec import Document, decode_document, encode_document
+from themis._codec.pydantic_models import is_model
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis.calls import decode_body, key_header
 from themis.core import OPERATION, Call, Core
@@ -38,14 +40,12 @@ from themis.errors import (
     TransactionEnded,
 )
 from themis.flow import Flow
-from themis.json_codec import Document, decode_document, encode_document
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis.model_patch import ModelPatch
 from themis.named_errors import duplicate_key, local_error, with_name
 from themis.options import STRONG, check_choice
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, generate_key, primary_key_of
-from themis.pydantic_models import is_model
 from themis.retry_loop import perform
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.urn import Urn

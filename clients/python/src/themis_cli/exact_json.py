@@ -9,7 +9,7 @@ from typing import Final, Self
 import msgspec
 
 from themis import ThemisClient
-from themis.exact_float import ExactFloat
+from themis._codec.exact_float import ExactFloat
 
 __all__ = ["QuotedNumber", "decode", "encode", "encode_canonically", "exact_client", "parse_fraction"]
 

@@ -10,7 +10,7 @@ from datetime import date, datetime
 from decimal import Decimal, InvalidOperation
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from themis.precise_times import encode_time, with_nanoseconds
+from themis._codec.precise_times import encode_time, with_nanoseconds
 
 __all__ = ["CONVERTERS", "Path", "Unreadable", "ValueChange", "changes_in"]
 

@@ -15,10 +15,12 @@ from typing import Any, Generic, TypeVar, Unpack, overload
 
 from themis import batch, entities, patches
 from themis._base.document_type import DocumentT
+from themis._codec.arrays import Array
+from themis._codec.filters import Projection, SortOrder
+from themis._codec.json_codec import Document
 from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.arguments import read_options
-from themis.arrays import Array
 from themis.bulk_writes import async_items_of, async_put_all
 from themis.call_options import (
     UNCONDITIONAL,
@@ -44,9 +46,7 @@ from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
-from themis.filters import Projection, SortOrder
 from themis.flow import Flow
-from themis.json_codec import Document
 from themis.keys import CollectionKeys, EntityKey
 from themis.options import Consistency, IdempotencyKey
 from themis.page import Page

@@ -15,7 +15,7 @@ from typing import Any, Final
 import msgspec
 from msgspec.structs import astuple
 
-from themis.exact_float import ExactFloat, parse_float
+from themis._codec.exact_float import ExactFloat, parse_float
 from themis_cli.databases import postgres_catalog as catalog
 from themis_cli.databases.differences import Difference
 from themis_cli.databases.generators import depends_on_zone, is_next_value, postgres_generator

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from decimal import Decimal
 from typing import Any, Final, TypeAlias
 
-from themis.arrow_documents import batch_to_documents
-from themis.exact_float import ExactFloat, parse_float
+from themis._codec.arrow_documents import batch_to_documents
+from themis._codec.exact_float import ExactFloat, parse_float
 from themis_cli import exact_json
 from themis_cli.files.dates import from_nanoseconds
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from themis.arrow_fields import JSON, NULLS, SPARSE, metadata_of
+from themis._codec.arrow_fields import JSON, NULLS, SPARSE, metadata_of
 from themis_cli.files.reader import is_list, is_object
 
 __all__ = ["ColumnType"]

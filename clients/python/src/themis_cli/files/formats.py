@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from themis.exact_float import ExactFloat
+from themis._codec.exact_float import ExactFloat
 from themis_cli.files.delimited import DelimitedSheet, parse_separator
 from themis_cli.files.encoding import detect_encoding, read_text_chunks
 from themis_cli.files.errors import AmbiguityResolver, FileError, NoRowsError

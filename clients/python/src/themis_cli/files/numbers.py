@@ -9,7 +9,7 @@ import math
 import re
 from typing import Final, NamedTuple
 
-from themis.exact_float import parse_float
+from themis._codec.exact_float import parse_float
 
 __all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse"]
 

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import msgspec
 
-from themis.arrow_fields import JSON, flags_of
+from themis._codec.arrow_fields import JSON, flags_of
 from themis_cli.files.arrow import read_batch
 from themis_cli.files.errors import FileError, import_optional
 from themis_cli.files.import_options import ImportOptions, find_column

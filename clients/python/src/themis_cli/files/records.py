@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, Final
 
-from themis.exact_float import ExactFloat
+from themis._codec.exact_float import ExactFloat
 from themis_cli.files.reader import ColumnPreview, RejectedRow, RowChunk, batched
 
 __all__ = ["TypedTableReader", "preview_columns"]

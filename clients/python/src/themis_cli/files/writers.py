@@ -14,8 +14,8 @@ from unicodedata import is_normalized
 
 import msgspec
 
-from themis.arrow_fields import JSON, NULLS, flags_of
-from themis.exact_float import ExactFloat, parse_float
+from themis._codec.arrow_fields import JSON, NULLS, flags_of
+from themis._codec.exact_float import ExactFloat, parse_float
 from themis_cli import exact_json
 from themis_cli.files import dates, extended_json
 from themis_cli.files.cells import classify_cell

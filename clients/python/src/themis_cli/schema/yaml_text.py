@@ -15,7 +15,7 @@ from typing import Any, Final, cast
 import msgspec
 import yaml
 
-from themis.exact_float import parse_float
+from themis._codec.exact_float import parse_float
 from themis_cli.schema.errors import Location, SchemaError
 
 __all__ = ["YamlDocument", "format_yaml", "read_text"]

@@ -18,13 +18,13 @@ from typing import Any, ClassVar, Final, Protocol, TypeAlias, TypeVar
 
 import msgspec
 
-from themis.arrays import as_builtin
+from themis._codec.arrays import as_builtin
+from themis._codec.exact_float import ExactFloat
+from themis._codec.precise_times import encode_time
+from themis._codec.pydantic_models import dump_model, is_model, pydantic_value
+from themis._codec.standard_types import RealDateTypes, to_base_type
+from themis._codec.typed_decoding import decoder_of
 from themis.errors import EncodingError
-from themis.exact_float import ExactFloat
-from themis.precise_times import encode_time
-from themis.pydantic_models import dump_model, is_model, pydantic_value
-from themis.standard_types import RealDateTypes, to_base_type
-from themis.typed_decoding import decoder_of
 from themis.urn import Urn
 
 __all__ = [

@@ -13,8 +13,8 @@ from typing import Any, Final, TypeAlias
 
 import msgspec
 
-from themis.precise_times import duration_of
-from themis.standard_types import bytes_of_buffer
+from themis._codec.precise_times import duration_of
+from themis._codec.standard_types import bytes_of_buffer
 
 __all__ = ["CoreSchema", "DocumentTranslator", "needs_translation", "stored_names"]
 

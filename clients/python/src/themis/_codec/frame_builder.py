@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, ca
 
 import msgspec
 
-from themis.arrow_fields import JSON, metadata_of
+from themis._codec.arrow_fields import JSON, metadata_of
+from themis._codec.json_codec import encode_json
 from themis.errors import EncodingError
-from themis.json_codec import encode_json
 
 if TYPE_CHECKING:
     import pandas

@@ -9,7 +9,7 @@ from typing import Any, Final, SupportsIndex
 
 import msgspec
 
-from themis.standard_types import RealDateTypes
+from themis._codec.standard_types import RealDateTypes
 
 __all__ = ["duration_of", "encode_time", "plus_nanoseconds", "with_nanoseconds"]
 

@@ -12,10 +12,10 @@ from uuid import UUID
 
 import msgspec
 
+from themis._codec.field_codec import UNTYPED, FieldCodec, codec_of
+from themis._codec.filters import RANGE_OPERATORS
+from themis._codec.standard_types import RealDateTypes
 from themis.errors import ConfigurationError
-from themis.field_codec import UNTYPED, FieldCodec, codec_of
-from themis.filters import RANGE_OPERATORS
-from themis.standard_types import RealDateTypes
 
 __all__ = ["FieldTranslator"]
 

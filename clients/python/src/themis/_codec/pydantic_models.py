@@ -16,8 +16,8 @@ from uuid import UUID
 
 import msgspec
 
-from themis.pydantic_schema import DocumentTranslator, needs_translation, stored_names
-from themis.standard_types import RealDateTypes
+from themis._codec.pydantic_schema import DocumentTranslator, needs_translation, stored_names
+from themis._codec.standard_types import RealDateTypes
 
 __all__ = [
     "ModelDecoder",

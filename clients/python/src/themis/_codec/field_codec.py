@@ -13,8 +13,8 @@ from typing import Annotated, Any, Final, NotRequired, Required, TypeAlias, Type
 
 import msgspec
 
-from themis.declared_fields import DeclaredField, declared_fields
-from themis.pydantic_models import dump_field, is_model, model_with
+from themis._codec.declared_fields import DeclaredField, declared_fields
+from themis._codec.pydantic_models import dump_field, is_model, model_with
 
 __all__ = ["UNTYPED", "FieldCodec", "codec_of"]
 

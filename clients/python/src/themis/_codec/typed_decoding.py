@@ -10,12 +10,12 @@ from typing import Any, Final, get_args, get_origin, get_type_hints
 import msgspec
 from msgspec import inspect
 
-from themis.declared_fields import declared_fields
+from themis._codec.declared_fields import declared_fields
+from themis._codec.exact_float import parse_float
+from themis._codec.precise_times import duration_of, with_nanoseconds
+from themis._codec.pydantic_models import ModelDecoder, is_model
+from themis._codec.standard_types import RealDateTypes, bytes_of_buffer, from_json_value
 from themis.errors import ConfigurationError, EncodingError
-from themis.exact_float import parse_float
-from themis.precise_times import duration_of, with_nanoseconds
-from themis.pydantic_models import ModelDecoder, is_model
-from themis.standard_types import RealDateTypes, bytes_of_buffer, from_json_value
 
 __all__ = ["SYSTEM_ATTRIBUTES", "TypedDecoder", "decoder_of"]
 

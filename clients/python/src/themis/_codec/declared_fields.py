@@ -8,7 +8,7 @@ from typing import Any, NamedTuple, TypeVar, get_args, get_origin, get_type_hint
 
 import msgspec
 
-from themis.pydantic_models import is_model
+from themis._codec.pydantic_models import is_model
 
 __all__ = ["DeclaredField", "declared_fields"]
 

@@ -8,7 +8,7 @@ from uuid import UUID
 
 import msgspec
 
-from themis.arrow_fields import JSON, NULLS, SPARSE, flags_of
+from themis._codec.arrow_fields import JSON, NULLS, SPARSE, flags_of
 
 __all__ = ["batch_to_documents"]
 

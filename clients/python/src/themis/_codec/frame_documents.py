@@ -9,11 +9,11 @@ from typing import Any, Final, Protocol, cast, runtime_checkable
 
 import msgspec
 
-from themis.arrays import as_builtin
-from themis.arrow_documents import batch_to_documents
+from themis._codec.arrays import as_builtin
+from themis._codec.arrow_documents import batch_to_documents
+from themis._codec.frame_builder import load
+from themis._codec.precise_times import plus_nanoseconds
 from themis.errors import EncodingError
-from themis.frame_builder import load
-from themis.precise_times import plus_nanoseconds
 
 __all__ = ["Frame", "documents"]
 
