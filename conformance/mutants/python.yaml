@@ -1,6 +1,6 @@
 - name: one-retry-too-many
   about: The retry limit is exceeded by one.
-  file: themis/retry_limiter.py
+  file: themis/_core/retry_limiter.py
   find: "elif self.retries >= retries_max:"
   replace: "elif self.retries > retries_max:"
   cases:
@@ -9,7 +9,7 @@
 
 - name: deadline-restarted-per-attempt
   about: The deadline restarts with each attempt.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "return min(remaining, policy.attempt_timeout_s)"
   replace: "return min(call.timeout_s, policy.attempt_timeout_s)"
   cases:
@@ -27,7 +27,7 @@
 
 - name: another-request-id-for-the-error
   about: The error has a different request id from the one sent.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "\"X-Request-Id\": state.request_id}"
   replace: "\"X-Request-Id\": core.new_id()}"
   cases:
@@ -46,7 +46,7 @@
 
 - name: stale-epoch-accepted
   about: "An older topology replaces a newer one."
-  file: themis/router.py
+  file: themis/_core/router.py
   find: "self._table is not None and view.epoch < self._table.view.epoch"
   replace: "view.epoch < 0"
   cases:
@@ -54,7 +54,7 @@
 
 - name: unsafe-write-repeated
   about: A write without a key is retried although it may have been applied.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "    return error, call.repeatable or not failure.sent\n"
   replace: "    return error, True\n"
   cases:
@@ -81,7 +81,7 @@
 
 - name: owner-not-followed
   about: A 421 causes a back-off instead of a redirect to the owner.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "if status == 421 and call.endpoint is None:"
   replace: "if status == 499 and call.endpoint is None:"
   cases:
@@ -90,7 +90,7 @@
 
 - name: dead-endpoint-stays-in
   about: An unreachable node is not avoided.
-  file: themis/router.py
+  file: themis/_core/router.py
   find: "            self._backoffs[endpoint.url] = _Backoff("
   replace: "            self._backoffs.get(endpoint.url) or _Backoff("
   cases:
@@ -98,7 +98,7 @@
 
 - name: refresh-storm
   about: "Every call loads the topology for itself."
-  file: themis/sync_driver.py
+  file: themis/_core/sync_driver.py
   find: "if router.wants_topology or (router.view is not None and router.view is before):"
   replace: "if True:"
   cases:
@@ -106,7 +106,7 @@
 
 - name: unknown-outcome-not-told
   about: A lost connection does not mark a write's outcome as unknown.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "    if failure.sent and not call.operation.idempotent:\n"
   replace: "    if failure.kind is FailureKind.TIMEOUT and not call.operation.idempotent:\n"
   cases:
@@ -115,7 +115,7 @@
 
 - name: token-fetched-for-ever
   about: "Each 401 fetches another token."
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "if status == 401 and core.token_is_fetched and not token_renewed:"
   replace: "if status == 401 and core.token_is_fetched:"
   cases:
@@ -167,7 +167,7 @@
 
 - name: token-in-the-message
   about: "The error of a lost connection shows the token."
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "        f\"{endpoint.url}: {failure}\",\n        kind="
   replace: "        f\"{endpoint.url}: {failure} {core.token}\",\n        kind="
   cases:
@@ -175,7 +175,7 @@
 
 - name: idle-connection-that-closed-is-a-failure
   about: "A connection that the server closed while it was idle counts as a node that failed."
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "if failure.reused and repeatable and not stale_retried:"
   replace: "if failure.reused and not repeatable and not stale_retried:"
   cases:
@@ -184,7 +184,7 @@
 
 - name: older-claim-believed
   about: "A leader of an earlier term replaces the one of a later term."
-  file: themis/leaders.py
+  file: themis/_core/leaders.py
   find: "    older = claim.term < known.term\n"
   replace: "    older = claim.term < 0\n"
   cases:
@@ -192,7 +192,7 @@
 
 - name: hint-not-taken
   about: The leader named in a response is not remembered.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "headers.get(\"themis-role\") == \"leader\":"
   replace: "headers.get(\"themis-role\") == \"nobody\":"
   cases:
@@ -201,7 +201,7 @@
 
 - name: followers-word-taken
   about: Any responding replica is recorded as the leader.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "headers.get(\"themis-role\") == \"leader\":"
   replace: "headers.get(\"themis-role\") is not None:"
   cases:
@@ -209,7 +209,7 @@
 
 - name: session-not-sent
   about: Replica reads omit the session token.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "        headers[HEADER] = seen\n"
   replace: "        pass\n"
   cases:
@@ -218,7 +218,7 @@
 
 - name: session-of-the-last-answer
   about: The latest response's versions replace greater ones.
-  file: themis/session.py
+  file: themis/_core/session.py
   find: "if known is None or version > known:"
   replace: "if known is None or version != known:"
   cases:
@@ -226,7 +226,7 @@
 
 - name: session-on-writes-only
   about: Reads do not advance the session.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "    if seen is not None and core.session is not None:\n"
   replace: "    if seen is not None and core.session is not None and not call.operation.idempotent:\n"
   cases:
@@ -235,7 +235,7 @@
 
 - name: session-cut
   about: An oversized session token is omitted without making the read strong.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "        return call.read.to_strong_target(call.target)\n"
   replace: "        return call.target\n"
   cases:
@@ -243,7 +243,7 @@
 
 - name: distance-ignored
   about: "All replicas are equally near."
-  file: themis/locality.py
+  file: themis/_core/locality.py
   find: "        if self._datacenter is None:\n            return 0\n"
   replace: "        if node is not None:\n            return 0\n"
   cases:
@@ -251,7 +251,7 @@
 
 - name: health-ignored
   about: Nodes marked down are not avoided.
-  file: themis/topology.py
+  file: themis/_core/topology.py
   find: "    is_down = \"down\" in (node.health, node.state)\n"
   replace: "    is_down = False\n"
   cases:
@@ -260,7 +260,7 @@
 
 - name: shutdown-waited-out
   about: Calls wait for a node that is shutting down although others are available.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried):"
   replace: "if code in _NODE_SPECIFIC_CODES and router.has_another(state.tried) and status == 0:"
   cases:
@@ -268,7 +268,7 @@
 
 - name: stubborn-replica
   about: After a lagging replica, the retry goes to another replica instead of the leader.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "    if code in _REPLICA_BEHIND_CODES:\n        state.any_replica = False\n"
   replace: ""
   cases:
@@ -276,7 +276,7 @@
 
 - name: outage-never-doubles
   about: A shutting_down error resets the node's cooldown instead of doubling it.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "                router.record_failure(endpoint)\n            else:\n"
   replace: "                router.record_response(endpoint)\n                router.record_failure(endpoint)\n            else:\n"
   cases:
@@ -284,7 +284,7 @@
 
 - name: moved-shard-refreshed-twice
   about: "After a 421 without an owner the topology is loaded, and refreshed once more."
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "_LEADER_CHANGE_CODES: Final = frozenset({"
   replace: "_LEADER_CHANGE_CODES: Final = frozenset({\"wrong_shard\", "
   cases:
@@ -292,7 +292,7 @@
 
 - name: strengthened-read-stays-near
   about: A batch that is upgraded to strong still goes to the nearest replica.
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "if state.attempts == 0 and state.any_replica else None"
   replace: "if state.attempts == 0 else None"
   cases:
@@ -300,7 +300,7 @@
 
 - name: replicas-asked-again
   about: Items that a replica could not serve return to a replica when the leader rejects them.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "call.read.any_replica and not call.to_leader)"
   replace: "call.read.any_replica)"
   cases:
@@ -308,7 +308,7 @@
 
 - name: only-replicas-can-be-down
   about: A hinted leader that is marked down is skipped only if it has a replica.
-  file: themis/router.py
+  file: themis/_core/router.py
   find: "is_down = leader is not None and bool(table.down) and leader in table.down"
   replace: "is_down = leader is not None and any(leader in tier for tier in routes.near.down)"
   cases:
@@ -316,7 +316,7 @@
 
 - name: header-of-the-error-ignored
   about: The error header of a HEAD response is ignored.
-  file: themis/core.py
+  file: themis/_core/core.py
   find: "response.headers.get(\"themis-error\", \"\")"
   replace: "\"\""
   cases:
@@ -367,7 +367,7 @@
 
 - name: condition-lost-on-the-way-to-the-owner
   about: A redirected request loses its condition.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "redirect = None if call.once else _redirect_target(core, state, problem)\n"
   replace: "redirect = None if call.once else _redirect_target(core, state, problem); headers.pop(\"If-Match\", None)\n"
   cases:
@@ -375,7 +375,7 @@
 
 - name: doubt-forgotten
   about: Only the last attempt determines whether the outcome is unknown.
-  file: themis/retry_loop.py
+  file: themis/_core/retry_loop.py
   find: "        outcome_unknown=state.outcome_unknown,\n    )\n    return error, call.repeatable"
   replace: "        outcome_unknown=failure.sent,\n    )\n    return error, call.repeatable"
   cases:
@@ -447,7 +447,7 @@
 
 - name: placement-only-echoed
   about: "A colocated namespace is routed by UUID, although its key is echoed."
-  file: themis/attempt.py
+  file: themis/_core/attempt.py
   find: "return placement.hash"
   replace: "return call.key_hash"
   cases:
@@ -456,7 +456,7 @@
 
 - name: placement-never-forgotten
   about: "A namespace keeps its placement key after it has become hashed."
-  file: themis/colocation.py
+  file: themis/_core/colocation.py
   find: "self._keys.pop(namespace, None)"
   replace: "pass"
   cases:
@@ -464,7 +464,7 @@
 
 - name: floor-not-sent
   about: "A read of one entity omits the floor of the session."
-  file: themis/session.py
+  file: themis/_core/session.py
   find: "(_EPOCH, _FLOOR, shard_id)"
   replace: "(_EPOCH, shard_id)"
   cases:

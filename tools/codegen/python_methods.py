@@ -291,7 +291,7 @@ _IMPORTS: Final = {
     "themis.calls": ("call_operation", "fetch_all_pages"),
     "themis.keys": ("as_urn",),
     "themis.methods": ("Methods",),
-    "themis.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
+    "themis._core.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis.points": ("resolve_collection_arguments", "decode_series"),
     "themis.provisioning": ("or_existing", "until_converted", "until_ready"),
     "themis._codec.schemas": ("Shape", "to_json_schema"),

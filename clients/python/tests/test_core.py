@@ -7,16 +7,16 @@ from typing import Any, TypeVar
 
 import pytest
 
+from themis._core.core import OPERATION, Call, Core
+from themis._core.flow import Effect, FetchToken, Flow, LoadTopology, Send, Sleep
+from themis._core.retry_loop import perform
 from themis._generated.models import NamespaceList
 from themis.arguments import build_core
 from themis.calls import fetch_all_pages
 from themis.cluster import health
-from themis.core import OPERATION, Call, Core
 from themis.errors import TimeoutError, TransportError, Unavailable
-from themis.flow import Effect, FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import Hooks, RequestStart
 from themis.retry import RetryPolicy
-from themis.retry_loop import perform
 from themis.testing import problem_response
 from themis.transport.message import FailureKind, Response, TransportFailure
 

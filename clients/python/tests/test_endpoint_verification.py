@@ -14,9 +14,9 @@ from clients.python.tests.test_batch import new_uuids, uuids_at
 from clients.python.tests.test_faults import wait_until
 from clients.python.tests.test_router import A, B, C, Clock, view
 from themis import AsyncThemisClient, ThemisClient
-from themis.router import Router
+from themis._core.router import Router
+from themis._core.topology import TopologyView
 from themis.testing import FailureKind, FakeTransport, Request, Response, TransportFailure, json_response
-from themis.topology import TopologyView
 
 
 @pytest.fixture

@@ -31,8 +31,8 @@ from themis import (
     Unauthorized,
     Unavailable,
 )
+from themis._core.sync_driver import SyncDriver
 from themis.placement import key_hash
-from themis.sync_driver import SyncDriver
 
 QUICK = RetryPolicy(backoff_base_s=0.001, backoff_max_s=0.002)
 

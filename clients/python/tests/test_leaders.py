@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from themis.leaders import LeaderCache, LeaderClaim
+from themis._core.leaders import LeaderCache, LeaderClaim
 from themis.transport.message import Endpoint
 
 A, B, C = (Endpoint.parse(f"http://{name}:8080") for name in "abc")

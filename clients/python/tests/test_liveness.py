@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 import themis
-from themis.options import DefaultTimeout
+from themis._core.options import DefaultTimeout
 
 STATEMENT = "FOR m IN mails REMOVE m IN mails"
 pytestmark = [pytest.mark.medium, pytest.mark.parametrize("is_async", [False, True])]

@@ -9,16 +9,16 @@ import msgspec
 import pytest
 
 from clients.python.tests.test_core import ScriptedDriver, call
-from themis.core import OPERATION, Call
+from themis._core.core import OPERATION, Call
+from themis._core.flow import Send
+from themis._core.locality import Locality
+from themis._core.options import ReadOptions
+from themis._core.refresh import load_topology
+from themis._core.retry_loop import perform
+from themis._core.router import Router
+from themis._core.topology import TopologyView
 from themis.errors import ConfigurationError, LagExceeded, SessionNotReached
-from themis.flow import Send
-from themis.locality import Locality
-from themis.options import ReadOptions
-from themis.refresh import load_topology
-from themis.retry_loop import perform
-from themis.router import Router
 from themis.testing import problem_response
-from themis.topology import TopologyView
 from themis.transport.message import Endpoint, Response
 
 Place = tuple[str, str, str, str]

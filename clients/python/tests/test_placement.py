@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis.colocation import NAMESPACES_MAX, PlacementCache
+from themis._core.colocation import NAMESPACES_MAX, PlacementCache
 from themis.placement import HASH_MAX, TokenTable, build_token_table
 
 pytestmark = pytest.mark.medium

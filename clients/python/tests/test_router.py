@@ -7,8 +7,8 @@ from typing import Any
 import msgspec
 import pytest
 
-from themis.router import Router
-from themis.topology import TopologyView
+from themis._core.router import Router
+from themis._core.topology import TopologyView
 from themis.transport.message import Endpoint
 
 A, B, C = (Endpoint.parse(f"http://{name}:8080") for name in "abc")

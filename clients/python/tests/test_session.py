@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from themis import AsyncThemisClient, ConfigurationError, ThemisClient
-from themis.session import Session
+from themis._core.session import Session
 
 GUARD = "_epoch:9007199254740991"
 SHARDS = st.sampled_from(["a", "b", "c", "shard_001"])

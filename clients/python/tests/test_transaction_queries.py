@@ -19,8 +19,8 @@ from themis import (
     TooLarge,
     transaction_requests,
 )
+from themis._core.flow import Flow
 from themis._generated.models import TransactionHandle
-from themis.flow import Flow
 from themis_cli.shell import batch
 from themis_cli.shell.interactive import run_repl
 from themis_cli.shell.session import Session

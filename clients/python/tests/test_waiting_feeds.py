@@ -12,7 +12,8 @@ import pytest
 
 from clients.python.tests.conftest import Connect
 from clients.python.tests.test_faults import wait_until
-from themis import ClientClosed, RetryPolicy, ThemisClient, feed_registry
+from themis import ClientClosed, RetryPolicy, ThemisClient
+from themis._core import feed_registry
 
 pytestmark = pytest.mark.medium
 

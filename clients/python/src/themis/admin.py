@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import TypeVar
 
+from themis._core.flow import Flow
 from themis._generated.methods import AdminMethods
 from themis.client import ThemisClient
-from themis.flow import Flow
 
 __all__ = ["Admin"]
 

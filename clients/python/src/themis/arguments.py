@@ -10,13 +10,13 @@ import msgspec
 from themis._codec.arrays import as_builtin
 from themis._codec.filters import check_ranges, with_patterns
 from themis._codec.json_codec import Document, encode_document
-from themis.core import Core
-from themis.errors import ConfigurationError
-from themis.options import (
+from themis._core.core import Core
+from themis._core.options import (
     Consistency,
     ReadOptions,
     check_name,
 )
+from themis.errors import ConfigurationError
 from themis.urn import Urn
 
 __all__: list[str] = []

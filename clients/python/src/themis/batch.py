@@ -25,6 +25,11 @@ import msgspec
 from xxhash import xxh64_hexdigest
 
 from themis._codec.json_codec import Document, json_decoder
+from themis._core.core import OPERATION, Call, Core, Reply
+from themis._core.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
+from themis._core.options import STRONG, IdempotencyKey, ReadOptions
+from themis._core.retry_limiter import RetryLimiter
+from themis._core.retry_loop import perform
 from themis._generated.models import BatchItem, BatchResponse, ItemError
 from themis._generated.operations import Operation
 from themis.batch_items import (
@@ -40,7 +45,6 @@ from themis.batch_items import (
 )
 from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
 from themis.calls import key_header, timeout_of, with_query
-from themis.core import OPERATION, Call, Core, Reply
 from themis.documents import encode_for
 from themis.entities import WriteResult
 from themis.errors import (
@@ -49,12 +53,8 @@ from themis.errors import (
     TimeoutError,
     TooLarge,
 )
-from themis.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
 from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
-from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
-from themis.retry_limiter import RetryLimiter
-from themis.retry_loop import perform
 from themis.transport.message import Endpoint
 from themis.urn import parse_prefix
 

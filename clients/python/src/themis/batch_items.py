@@ -7,9 +7,9 @@ from typing import Any, Final, Never, TypeAlias
 
 import msgspec
 
+from themis._core.core import Reply
 from themis._generated.models import BatchItem
 from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis.core import Reply
 from themis.entities import VERSION_MAX, Entity, WriteResult, parse_etag
 from themis.errors import ConfigurationError, EncodingError, ThemisError, api_error
 from themis.keys import Address

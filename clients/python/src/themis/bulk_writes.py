@@ -10,11 +10,11 @@ from typing import Any
 
 from themis._codec import frame_documents
 from themis._codec.frame_documents import Frame
+from themis._core.core import Core
+from themis._core.flow import AsyncRunner, Flow, Runner
 from themis.batch import put_encoded
 from themis.collection_model import ModelDetector
-from themis.core import Core
 from themis.errors import ThemisError
-from themis.flow import AsyncRunner, Flow, Runner
 from themis.primary_keys import find_schema
 from themis.put_many import Batch, BulkLoader, Documents, Outcome
 

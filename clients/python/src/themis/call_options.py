@@ -8,12 +8,12 @@ from enum import Enum
 from typing import Any, Final, Generic, TypeAlias, TypedDict
 
 from themis._base.document_type import DocumentT
+from themis._core.options import Consistency
 from themis._generated.models import ChangeType, EdgeDirection, IndexScope, IndexType, TimeUnit, VectorMetric
 from themis.arguments import keys_of
 from themis.entities import WriteResult
 from themis.errors import ConfigurationError
 from themis.keys import EntityKey
-from themis.options import Consistency
 
 __all__ = ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"]
 

@@ -15,13 +15,13 @@ import msgspec
 from themis._base.cancellation import CancellationToken
 from themis._codec.filters import ELEMENTS
 from themis._codec.json_codec import FloatHook, encode_request, json_decoder
+from themis._core.core import OPERATION, Call, Core, Reply
+from themis._core.flow import Flow
+from themis._core.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
+from themis._core.retry_loop import perform
+from themis._core.session import HEADER
 from themis._generated.models import DetachedQueryOptions, DetachedQueryRequest, SearchRequest, VectorSearch
-from themis.core import OPERATION, Call, Core, Reply
-from themis.flow import Flow
-from themis.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis.placement import key_hash
-from themis.retry_loop import perform
-from themis.session import HEADER
 from themis.urn import Urn
 
 __all__ = ["call_operation", "fetch_all_pages"]

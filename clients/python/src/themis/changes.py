@@ -15,15 +15,15 @@ import msgspec
 from themis._base.cancellation import CancellationToken, WaitCanceled
 from themis._base.document_type import DocumentT
 from themis._codec.filters import ELEMENTS
+from themis._core.core import Core
+from themis._core.flow import Flow, Sleep
+from themis._core.options import check_name
 from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
 from themis.arguments import encode_filter, namespace_of
 from themis.calls import Value, call_operation, timeout_of
-from themis.core import Core
 from themis.document_codec import DocumentCodec
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
-from themis.flow import Flow, Sleep
 from themis.hooks import logger
-from themis.options import check_name
 from themis.urn import Urn
 
 __all__ = ["AsyncChangeFeed", "Change", "ChangeFeed", "ChangeReader"]

@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
+from themis._core.flow import Flow
+from themis._core.options import TIMEOUT_S_DEFAULT, Consistency, Token
+from themis._core.sync_driver import SyncDriver
 from themis._generated.methods import OperationMethods
 from themis._generated.models import ChangeType, Model
 from themis.arguments import namespace_of, read_options
@@ -15,17 +18,14 @@ from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
 from themis.document_collection import DocumentCollection
 from themis.entity_methods import EntityMethods
-from themis.flow import Flow
 from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
 from themis.listing import EntityIterator, check_listing, list_page
-from themis.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis.points_methods import PointsMethods
 from themis.queries import CursorReader, merge_params
 from themis.query_methods import QueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
 from themis.row_stream import RowStream
-from themis.sync_driver import SyncDriver
 from themis.transaction import TransactionStarter
 from themis.transport.coalescing import CoalescingSocketTransport
 from themis.transport.message import Transport

@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from themis import __version__
-from themis._generated.models import Model
-from themis.core import Core
-from themis.errors import ConfigurationError
-from themis.hooks import Hooks
-from themis.login import PasswordLogin
-from themis.options import (
+from themis._core.core import Core
+from themis._core.login import PasswordLogin
+from themis._core.options import (
     Consistency,
     DefaultTimeout,
     Options,
@@ -19,6 +16,9 @@ from themis.options import (
     environment_token,
     parse_endpoints,
 )
+from themis._generated.models import Model
+from themis.errors import ConfigurationError
+from themis.hooks import Hooks
 from themis.retry import RetryBudget, RetryPolicy
 
 __all__ = ["build_core"]

@@ -8,10 +8,10 @@ from typing import Any, Self, TypeVar
 
 import msgspec
 
+from themis._core.core import Core
+from themis._core.options import Consistency, check_name, check_timeout
 from themis._generated.models import Model, QueryOptimizer, QueryOptions
-from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.options import Consistency, check_name, check_timeout
 
 __all__ = ["ClientState"]
 

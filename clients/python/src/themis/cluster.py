@@ -6,13 +6,13 @@ from typing import Final
 
 import msgspec
 
+from themis._core.core import OPERATION, Call, Core
+from themis._core.flow import Flow
+from themis._core.retry_loop import perform
+from themis._core.topology import TopologyView
 from themis._generated.models import Topology
 from themis.calls import decode_body, timeout_of
-from themis.core import OPERATION, Call, Core
 from themis.errors import ConfigurationError, TimeoutError, TransportError
-from themis.flow import Flow
-from themis.retry_loop import perform
-from themis.topology import TopologyView
 from themis.transport.message import Endpoint
 
 __all__ = ["NodeHealth"]

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
+from themis._core.core import Core
+from themis._core.flow import Flow
 from themis.batch_result import BatchResult
-from themis.core import Core
 from themis.errors import ModelMismatch
-from themis.flow import Flow
 from themis.keys import CollectionKeys, as_urn, is_urn, keys_in
 from themis.urn import InvalidUrn, Urn
 

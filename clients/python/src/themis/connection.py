@@ -8,13 +8,13 @@ import weakref
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, TypedDict, TypeVar, Unpack
 
+from themis._core.options import Consistency, Token
 from themis._generated.async_client import AsyncThemisClient
 from themis._generated.async_database import AsyncDatabase
 from themis.client import ThemisClient
 from themis.database import Database
 from themis.hooks import Hooks
 from themis.local_server import Attachment
-from themis.options import Consistency, Token
 from themis.retry import RetryPolicy
 from themis.target import Target, directory_of, url_options
 from themis.transport.message import AsyncTransport, Transport

@@ -9,6 +9,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
 from themis import queries
+from themis._core.core import Core
+from themis._core.options import Consistency, IdempotencyKey
 from themis.admin import Admin
 from themis.call_options import (
     FeedSettings,
@@ -17,12 +19,10 @@ from themis.call_options import (
 )
 from themis.changes import ChangeFeed, ChangeReader
 from themis.client import ThemisClient
-from themis.core import Core
 from themis.database_transaction import DatabaseTransaction
 from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_collection import DocumentCollection
 from themis.frame_queries import query_frame
-from themis.options import Consistency, IdempotencyKey
 from themis.query_result import Plan, Rows
 from themis.row_stream import RowStream
 

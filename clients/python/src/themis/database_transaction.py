@@ -11,6 +11,7 @@ from themis import queries
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
+from themis._core.flow import Flow, Runner
 from themis.bulk_writes import items_of
 from themis.call_options import (
     UNCONDITIONAL,
@@ -23,7 +24,6 @@ from themis.document_codec import DocumentCodec
 from themis.document_collection import DocumentCollection
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.errors import ConfigurationError
-from themis.flow import Flow, Runner
 from themis.keys import EntityKey, keys_in
 from themis.page import Page
 from themis.put_many import Documents

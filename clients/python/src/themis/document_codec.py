@@ -14,7 +14,7 @@ from themis._codec.field_codec import codec_of
 from themis._codec.json_codec import encode_document
 from themis._codec.pydantic_models import changed_fields, is_model, partial_members
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
-from themis.core import Core
+from themis._core.core import Core
 from themis.documents import stored_fields
 from themis.errors import ConfigurationError
 from themis.model_patch import ModelPatch

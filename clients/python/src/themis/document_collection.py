@@ -13,6 +13,8 @@ from themis._base.document_type import DocumentT
 from themis._codec.arrays import Array
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
+from themis._core.flow import Flow
+from themis._core.options import Consistency, IdempotencyKey
 from themis._generated.methods import OperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.arguments import read_options
@@ -41,9 +43,7 @@ from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.edges import is_edge
 from themis.errors import CollectionNotFound, NamespaceNotFound
-from themis.flow import Flow
 from themis.keys import CollectionKeys, EntityKey
-from themis.options import Consistency, IdempotencyKey
 from themis.page import Page
 from themis.points import Points, Tags, append
 from themis.provisioning import ensure_collection, has_expressions

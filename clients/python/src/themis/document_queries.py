@@ -20,18 +20,18 @@ from themis._codec.filters import (
 from themis._codec.json_codec import Document, decode_document, encode_document
 from themis._codec.pydantic_models import dump_model, is_model, partial_members
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES
+from themis._core.core import OPERATION, Call, Core
+from themis._core.flow import Flow
+from themis._core.options import IdempotencyKey
 from themis._generated.operations import Operation
 from themis.calls import key_header, read_level
-from themis.core import OPERATION, Call, Core
 from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_readers import DocumentReader, ResumingReader
 from themis.edges import is_edge
 from themis.entities import IfMatch, versions_of
 from themis.errors import ConfigurationError, EncodingError, EntityNotFound
-from themis.flow import Flow
 from themis.keys import Address, PrimaryKeyValue, resolve_address
 from themis.named_errors import with_name
-from themis.options import IdempotencyKey
 from themis.page import Page
 from themis.queries import CursorReader, Sender
 from themis.query_result import emit_warnings

@@ -6,10 +6,10 @@ from typing import Any, Final
 
 import msgspec
 
+from themis._core.core import Call, Core
+from themis._core.flow import Flow
 from themis._generated.models import QueryExtra, QueryResult
-from themis.core import Call, Core
 from themis.errors import ThemisError
-from themis.flow import Flow
 from themis.queries import CursorReader, Sender, is_cursor_lost
 
 __all__ = ["DocumentReader", "ResumingReader"]

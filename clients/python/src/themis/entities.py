@@ -15,8 +15,11 @@ from themis._base.document_type import DocumentT
 from themis._codec.arrays import as_builtin
 from themis._codec.json_codec import Document, FloatHook, decode_document, encode_document
 from themis._codec.typed_decoding import decoder_of
+from themis._core.core import OPERATION, Call, Core, Reply
+from themis._core.flow import Flow
+from themis._core.options import STRONG, IdempotencyKey, ReadOptions
+from themis._core.retry_loop import perform
 from themis.calls import key_header, timeout_of
-from themis.core import OPERATION, Call, Core, Reply
 from themis.documents import encode_for, has_only_revision, split_address
 from themis.errors import (
     ConfigurationError,
@@ -24,12 +27,9 @@ from themis.errors import (
     PreconditionFailed,
     SchemaViolation,
 )
-from themis.flow import Flow
 from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
 from themis.named_errors import duplicate_key, with_name
-from themis.options import STRONG, IdempotencyKey, ReadOptions
 from themis.placement import key_hash
-from themis.retry_loop import perform
 from themis.urn import Urn
 
 __all__ = ["NOT_MODIFIED", "Entity", "IfMatch", "NotModified", "VersionMatch", "WriteResult"]

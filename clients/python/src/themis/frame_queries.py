@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from themis._codec.frame_builder import FrameBuilder, Library, load
-from themis.core import Core
+from themis._core.core import Core
+from themis._core.flow import Flow
 from themis.errors import ThemisError
-from themis.flow import Flow
 from themis.queries import full_result_reader
 from themis.query_result import emit_warnings, warnings_of
 

@@ -13,12 +13,12 @@ from typing import Any, Final, Generic, Literal, Self, TypeAlias
 import msgspec
 
 from themis._base.document_type import DocumentT
+from themis._core.core import Core
+from themis._core.flow import AsyncRunner, Flow, Runner
+from themis._core.options import ReadOptions, check_name
 from themis._generated.models import EntityList
 from themis.calls import call_operation
-from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.flow import AsyncRunner, Flow, Runner
-from themis.options import ReadOptions, check_name
 from themis.urn import Urn
 
 __all__ = ["AsyncEntityIterator", "EntityIterator", "ListedEntity"]

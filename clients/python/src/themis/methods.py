@@ -9,8 +9,8 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from typing import TypeVar
 
-from themis.core import Core
-from themis.flow import Flow
+from themis._core.core import Core
+from themis._core.flow import Flow
 
 __all__ = ["AsyncMethods", "Methods"]
 

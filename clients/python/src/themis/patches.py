@@ -14,17 +14,17 @@ import msgspec
 from themis import entities
 from themis._codec.json_codec import Document, decode_document
 from themis._codec.pydantic_models import is_model
+from themis._core.core import Call, Core, Reply
+from themis._core.flow import Flow, Sleep
+from themis._core.options import IdempotencyKey
+from themis._core.retry_loop import perform
 from themis.calls import timeout_of
-from themis.core import Call, Core, Reply
 from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.entities import EntityRef, IfMatch, WriteResult
 from themis.errors import PreconditionFailed
-from themis.flow import Flow, Sleep
 from themis.keys import Address, resolve_address
 from themis.model_patch import ModelPatch
 from themis.named_errors import local_error
-from themis.options import IdempotencyKey
-from themis.retry_loop import perform
 
 __all__ = ["patch"]
 

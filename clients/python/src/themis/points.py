@@ -8,13 +8,13 @@ from math import inf
 from typing import Any, Final, TypeAlias, cast
 
 from themis._codec.arrays import as_builtin
+from themis._core.core import Core
+from themis._core.flow import Flow
+from themis._core.options import check_name
 from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
 from themis.arguments import namespace_of
 from themis.calls import call_operation
-from themis.core import Core
 from themis.errors import ConfigurationError
-from themis.flow import Flow
-from themis.options import check_name
 
 __all__ = ["Points", "Tags", "append", "decode_series", "resolve_collection_arguments", "split_arguments"]
 

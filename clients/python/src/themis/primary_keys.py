@@ -11,11 +11,11 @@ from uuid import UUID, uuid4, uuid5
 import msgspec
 
 from themis._codec.json_codec import decode_document
+from themis._core.core import Core
+from themis._core.flow import Flow
 from themis._generated.models import CollectionSchema, SequenceValue
 from themis.calls import call_operation
-from themis.core import Core
 from themis.errors import NotFound, SchemaViolation, ThemisError
-from themis.flow import Flow
 from themis.names import InvalidName, key_of
 
 __all__ = ["find_schema", "generate_key", "join_key", "offered_key", "primary_key_of", "row_key"]

@@ -9,6 +9,8 @@ from typing import Final
 
 import msgspec
 
+from themis._core.core import Core
+from themis._core.flow import Flow, Sleep
 from themis._generated.models import (
     Collection,
     CollectionCreate,
@@ -20,9 +22,7 @@ from themis._generated.models import (
 )
 from themis.arguments import namespace_of
 from themis.calls import call_operation, timeout_of
-from themis.core import Core
 from themis.errors import AlreadyExists, ModelMismatch, NamespaceNotFound, TimeoutError, api_error
-from themis.flow import Flow, Sleep
 
 __all__ = ["ensure_collection", "has_expressions", "or_existing", "until_converted", "until_ready"]
 

@@ -15,10 +15,10 @@ from contextlib import suppress
 from typing import Any, Final, Self, TypeAlias
 
 from themis._base.document_type import RowT
+from themis._core.core import Core
+from themis._core.flow import Flow
 from themis._generated.models import QueryExtra, QueryStats
-from themis.core import Core
 from themis.errors import ClientClosed, ThemisError
-from themis.flow import Flow
 from themis.hooks import logger
 from themis.queries import CursorReader
 from themis.query_result import QueryWarning, emit_warnings, warnings_of

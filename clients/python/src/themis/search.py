@@ -12,16 +12,16 @@ from themis._base.document_type import DocumentT
 from themis._codec.arrays import Array, as_builtin
 from themis._codec.declared_fields import declared_fields
 from themis._codec.json_codec import decode_document
+from themis._core.core import OPERATION
+from themis._core.flow import Flow
+from themis._core.retry_loop import perform
 from themis._generated import models
 from themis._generated.models import SearchOperator, VectorMetric
 from themis.call_options import ReadSettings
 from themis.calls import decode_body
-from themis.core import OPERATION
 from themis.document_queries import DocumentQueries, FieldPaths, Filter
 from themis.errors import CollectionNotFound, NamespaceNotFound
-from themis.flow import Flow
 from themis.query_result import QueryWarning, emit_warnings
-from themis.retry_loop import perform
 
 __all__ = ["FacetCount", "SearchHit", "SearchResult"]
 

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any, Final, TypeAlias
 from urllib.parse import unquote
 
+from themis._core.options import DEFAULT_URL, URL_VARIABLES
 from themis.errors import ConfigurationError
-from themis.options import DEFAULT_URL, URL_VARIABLES
 
 __all__ = ["Target", "directory_of", "url_options"]
 

@@ -23,9 +23,12 @@ import msgspec
 from themis import batch, entities, queries, transaction_requests
 from themis._codec.json_codec import Document, decode_document, encode_document
 from themis._codec.pydantic_models import is_model
+from themis._core.core import OPERATION, Call, Core
+from themis._core.flow import Flow
+from themis._core.options import STRONG, check_choice
+from themis._core.retry_loop import perform
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis.calls import decode_body, key_header
-from themis.core import OPERATION, Call, Core
 from themis.document_codec import DocumentCodec
 from themis.document_queries import DocumentQueries, UpdateOperators
 from themis.documents import split_address
@@ -39,14 +42,11 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
-from themis.flow import Flow
 from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis.model_patch import ModelPatch
 from themis.named_errors import duplicate_key, local_error, with_name
-from themis.options import STRONG, check_choice
 from themis.placement import key_hash
 from themis.primary_keys import find_schema, generate_key, primary_key_of
-from themis.retry_loop import perform
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.urn import Urn
 

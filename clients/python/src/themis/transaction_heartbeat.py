@@ -7,10 +7,10 @@ import threading
 from collections.abc import Awaitable, Callable, Generator
 from contextlib import contextmanager, suppress
 
+from themis._core.core import Core
+from themis._core.flow import Flow, Sleep
 from themis._generated.models import TransactionHandle
-from themis.core import Core
 from themis.errors import ClientClosed
-from themis.flow import Flow, Sleep
 from themis.transaction_requests import renew
 
 __all__ = ["ReservationHeartbeat"]

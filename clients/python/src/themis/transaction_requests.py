@@ -8,15 +8,15 @@ from typing import Final, TypeVar
 import msgspec
 
 from themis import queries
+from themis._core.core import OPERATION, Call, Core, Reply
+from themis._core.flow import Flow
+from themis._core.options import STRONG
+from themis._core.retry_loop import perform
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
 from themis.calls import decode_body
-from themis.core import OPERATION, Call, Core, Reply
 from themis.errors import ApiError, ThemisError
-from themis.flow import Flow
 from themis.hooks import logger
-from themis.options import STRONG
 from themis.placement import key_hash
-from themis.retry_loop import perform
 from themis.transaction_buffer import StatementWrite, TransactionBuffer
 
 __all__ = ["open_snapshot", "release", "renew", "reserve", "run_statement"]

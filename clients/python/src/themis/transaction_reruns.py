@@ -6,11 +6,11 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from themis._core.core import Core
+from themis._core.flow import Flow, Sleep
+from themis._core.options import check_timeout
 from themis._generated.models import TransactionHandle
-from themis.core import Core
 from themis.errors import ApiError, ConfigurationError, TransactionConflict
-from themis.flow import Flow, Sleep
-from themis.options import check_timeout
 from themis.retry import RetryPolicy
 from themis.transaction_attempt import Attempt
 from themis.transaction_buffer import CascadeTiming

@@ -9,8 +9,8 @@ from collections.abc import Callable, Coroutine, Iterable
 from functools import wraps
 from typing import Any, TypeVar, cast
 
+from themis._core.flow import AsyncRunner, Flow, Runner
 from themis.errors import ConfigurationError
-from themis.flow import AsyncRunner, Flow, Runner
 from themis.transaction_attempt import STILL_RUNNING, Attempt
 
 __all__ = ["AsyncCallScheduler", "CallScheduler"]

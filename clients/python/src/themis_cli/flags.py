@@ -6,7 +6,7 @@ import argparse
 import os
 
 from themis import ThemisClient, TlsOptions
-from themis.options import DEFAULT_URL
+from themis._core.options import DEFAULT_URL
 
 __all__ = ["add_connection_flags", "create_client"]
 

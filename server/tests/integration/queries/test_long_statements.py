@@ -11,7 +11,7 @@ import pytest
 import themis
 from server.tests.integration.queries.asking import ENDLESS, NAMESPACE, Asking
 from server.tests.process import Fleet
-from themis.options import DefaultTimeout
+from themis._core.options import DefaultTimeout
 from themis_cli.shell.dot_commands import execute_command
 from themis_cli.shell.session import Session
 from tools.waiting import wait_for

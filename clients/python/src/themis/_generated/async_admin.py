@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from typing import TypeVar
 
+from themis._core.flow import Flow
 from themis._generated.async_methods import AsyncAdminMethods
 from themis._generated.async_client import AsyncThemisClient
-from themis.flow import Flow
 
 __all__ = ["AsyncAdmin"]
 

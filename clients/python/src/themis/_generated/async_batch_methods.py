@@ -9,6 +9,7 @@ from collections.abc import Iterable, Mapping
 
 from themis import batch
 from themis._codec.json_codec import Document
+from themis._core.options import Consistency, IdempotencyKey
 from themis._generated.models import Model
 from themis.arguments import delete_entries, keys_of, namespace_of, put_entries, read_options
 from themis.batch import PutItems
@@ -16,7 +17,6 @@ from themis.batch_result import BatchGetResult, BatchResult
 from themis.entities import WriteResult
 from themis.keys import EntityKey, keys_in
 from themis.methods import AsyncMethods
-from themis.options import Consistency, IdempotencyKey
 from themis.urn import Urn
 
 __all__ = ["AsyncBatchMethods"]

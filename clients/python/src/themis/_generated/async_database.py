@@ -15,6 +15,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
 from themis import queries
+from themis._core.core import Core
+from themis._core.options import Consistency, IdempotencyKey
 from themis._generated.async_admin import AsyncAdmin
 from themis.call_options import (
     FeedSettings,
@@ -23,12 +25,10 @@ from themis.call_options import (
 )
 from themis.changes import AsyncChangeFeed, ChangeReader
 from themis._generated.async_client import AsyncThemisClient
-from themis.core import Core
 from themis._generated.async_database_transaction import AsyncDatabaseTransaction
 from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis.frame_queries import query_frame
-from themis.options import Consistency, IdempotencyKey
 from themis.query_result import Plan, Rows
 from themis.row_stream import AsyncRowStream
 

@@ -16,6 +16,7 @@ from themis import queries
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
+from themis._core.flow import Flow, AsyncRunner
 from themis.bulk_writes import async_items_of
 from themis.call_options import (
     UNCONDITIONAL,
@@ -28,7 +29,6 @@ from themis.document_codec import DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.errors import ConfigurationError
-from themis.flow import Flow, AsyncRunner
 from themis.keys import EntityKey, keys_in
 from themis.page import Page
 from themis.put_many import Documents

@@ -9,12 +9,12 @@ from typing import Any, Literal, TypeVar, overload
 
 from themis import entities, patches
 from themis._codec.json_codec import Document
+from themis._core.options import Consistency, IdempotencyKey
 from themis._generated.models import Model
 from themis.arguments import namespace_of, read_options
 from themis.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
 from themis.keys import EntityKey, keys_in
 from themis.methods import AsyncMethods
-from themis.options import Consistency, IdempotencyKey
 from themis.urn import Urn
 
 __all__ = ["AsyncEntityMethods"]

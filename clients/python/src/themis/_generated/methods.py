@@ -149,7 +149,7 @@ from typing import Any, Literal, cast
 from themis._codec.arrays import Array, as_builtin
 from themis.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
-from themis.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
+from themis._core.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis.points import resolve_collection_arguments, decode_series
 from themis.provisioning import or_existing, until_converted, until_ready
 from themis._codec.schemas import Shape, to_json_schema

@@ -10,8 +10,8 @@ import msgspec
 from xxhash import xxh3_128_intdigest
 
 from themis import ThemisClient
+from themis._core.options import STRONG
 from themis.calls import call_operation
-from themis.options import STRONG
 
 __all__ = ["Digest", "stored_digest"]
 

@@ -13,7 +13,7 @@ restores it. If all are backed off, the one that is due first is used. *Down* is
 such a node is used only when no other of its kind is available.
 
 An *unverified* endpoint appears only in the topology and has not yet reported the seeds' cluster ID. It receives
-nothing but that probe (`themis.endpoint_verification`). If the seeds report no cluster ID, all
+nothing but that probe (`themis._core.endpoint_verification`). If the seeds report no cluster ID, all
 advertised endpoints are trusted.
 """
 
@@ -23,10 +23,10 @@ import threading
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple
 
-from themis.leaders import LeaderCache
-from themis.locality import Locality, Tiers
-from themis.stalls import StallDetector
-from themis.topology import NodeInfo, TopologyView
+from themis._core.leaders import LeaderCache
+from themis._core.locality import Locality, Tiers
+from themis._core.stalls import StallDetector
+from themis._core.topology import NodeInfo, TopologyView
 from themis.transport.message import Endpoint
 
 __all__ = ["Router"]

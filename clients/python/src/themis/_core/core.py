@@ -15,20 +15,20 @@ import msgspec
 
 from themis._base.cancellation import CancellationToken
 from themis._codec.exact_float import parse_float
+from themis._core.colocation import PlacementCache
+from themis._core.feed_registry import FeedRegistry
+from themis._core.flow import Flow
+from themis._core.locality import Locality
+from themis._core.options import STRONG, Options, ReadOptions
+from themis._core.router import Router
+from themis._core.session import Session
 from themis._generated.operations import OPERATIONS, Operation
-from themis.colocation import PlacementCache
 from themis.errors import (
     ApiError,
     TransportError,
     api_error,
 )
-from themis.feed_registry import FeedRegistry
-from themis.flow import Flow
 from themis.hooks import HookList
-from themis.locality import Locality
-from themis.options import STRONG, Options, ReadOptions
-from themis.router import Router
-from themis.session import Session
 from themis.transport.message import Endpoint, FailureKind, Response
 
 __all__ = ["OPERATION", "Call", "Core", "Reply", "problem_of"]
@@ -135,7 +135,7 @@ class _Credentials:
 
 
 class Login(Protocol):
-    """What `themis.login.PasswordLogin`, which builds on this module, does for it."""
+    """What `themis._core.login.PasswordLogin`, which builds on this module, does for it."""
 
     def log_in(self, core: Core, timeout_s: float) -> Flow[str]: ...
     def claim_renewal(self, now: float) -> bool: ...

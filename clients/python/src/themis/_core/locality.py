@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from itertools import groupby
 from typing import NamedTuple
 
-from themis.topology import NodeInfo
+from themis._core.topology import NodeInfo
 from themis.transport.message import Endpoint
 
 __all__ = ["Locality", "Tiers"]

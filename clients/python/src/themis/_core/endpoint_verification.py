@@ -11,9 +11,9 @@ from typing import Final
 
 import msgspec
 
+from themis._core.core import OPERATION, Core
+from themis._core.flow import Flow, Send
 from themis._generated.models import Health
-from themis.core import OPERATION, Core
-from themis.flow import Flow, Send
 from themis.hooks import logger
 from themis.transport.message import Request, Response, TransportFailure
 

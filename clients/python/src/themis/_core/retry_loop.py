@@ -20,8 +20,17 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from themis.attempt import CallState, choose_endpoint, observe_headers, update_routing, with_placement, with_session
-from themis.core import Call, Core, Reply, problem_of
+from themis._core.attempt import (
+    CallState,
+    choose_endpoint,
+    observe_headers,
+    update_routing,
+    with_placement,
+    with_session,
+)
+from themis._core.core import Call, Core, Reply, problem_of
+from themis._core.flow import FetchToken, Flow, LoadTopology, Send, Sleep
+from themis._core.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.errors import (
     ApiError,
     ClientClosed,
@@ -31,10 +40,8 @@ from themis.errors import (
     TransportError,
     api_error,
 )
-from themis.flow import FetchToken, Flow, LoadTopology, Send, Sleep
 from themis.hooks import RequestEnd, RequestRetry, RequestStart, logger
 from themis.retry import parse_retry_after
-from themis.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
 
 __all__ = ["perform"]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis.colocation import PLACEMENT_HEADER
-from themis.core import Call, Core
-from themis.retry_limiter import RetryLimiter
-from themis.session import HEADER
+from themis._core.colocation import PLACEMENT_HEADER
+from themis._core.core import Call, Core
+from themis._core.retry_limiter import RetryLimiter
+from themis._core.session import HEADER
 from themis.transport.message import Endpoint, Response
 
 __all__ = ["CallState", "choose_endpoint", "observe_headers", "update_routing", "with_placement", "with_session"]

@@ -1,4 +1,4 @@
-"""The asyncio driver behind `AsyncThemisClient`: executes the effects that flows yield (see `themis.flow`)."""
+"""The asyncio driver behind `AsyncThemisClient`: executes the effects that flows yield (see `themis._core.flow`)."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ import inspect
 from collections.abc import Sequence
 from typing import Any, Final, TypeVar
 
-from themis.core import Core
-from themis.endpoint_verification import verify_endpoints
+from themis._core.core import Core
+from themis._core.endpoint_verification import verify_endpoints
+from themis._core.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
+from themis._core.options import check_token
+from themis._core.refresh import load_topology
 from themis.errors import ClientClosed, ConfigurationError
-from themis.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
 from themis.hooks import logger
-from themis.options import check_token
-from themis.refresh import load_topology
 from themis.transport.liveness import ProbeHistory, asend_watched
 from themis.transport.message import AsyncTransport
 

@@ -13,13 +13,13 @@ from typing import Final
 import msgspec
 
 from themis._base.patterns import USER_NAME
+from themis._core.core import OPERATION, Call, Core, Reply
+from themis._core.flow import Flow
+from themis._core.options import check_text, check_token
+from themis._core.retry_loop import perform
 from themis._generated.models import AccessTokenCreated
-from themis.core import OPERATION, Call, Core, Reply
 from themis.errors import ClientClosed, ConfigurationError, ThemisError
-from themis.flow import Flow
 from themis.hooks import logger
-from themis.options import check_text, check_token
-from themis.retry_loop import perform
 
 __all__ = ["PasswordLogin"]
 

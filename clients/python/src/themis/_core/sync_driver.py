@@ -1,4 +1,4 @@
-"""The blocking driver behind `ThemisClient`: executes the effects that flows yield (see `themis.flow`)."""
+"""The blocking driver behind `ThemisClient`: executes the effects that flows yield (see `themis._core.flow`)."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from typing import Any, Final, TypeVar
 
-from themis.core import Core
-from themis.endpoint_verification import verify_endpoints
+from themis._core.core import Core
+from themis._core.endpoint_verification import verify_endpoints
+from themis._core.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
+from themis._core.options import check_token
+from themis._core.refresh import load_topology
 from themis.errors import ClientClosed, ConfigurationError
-from themis.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
 from themis.hooks import logger
-from themis.options import check_token
-from themis.refresh import load_topology
 from themis.transport.message import Transport
 
 __all__ = ["SyncDriver"]

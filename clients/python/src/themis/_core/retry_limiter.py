@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Set
 from typing import Final
 
+from themis._core.core import Core
 from themis._generated.operations import Operation
-from themis.core import Core
 
 __all__ = ["QUEUE_TIMEOUT", "RetryLimiter"]
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis.core import OPERATION, Core
-from themis.flow import FetchToken, Flow, Send
+from themis._core.core import OPERATION, Core
+from themis._core.flow import FetchToken, Flow, Send
+from themis._core.topology import TopologyView
 from themis.hooks import logger
-from themis.topology import TopologyView
 from themis.transport.message import Request, Response, TransportFailure
 
 __all__ = ["load_topology"]
