@@ -17,7 +17,7 @@
 
 - name: key-lost
   about: "Writes are sent without their idempotency key."
-  file: themis/entities.py
+  file: themis/_flows/entities.py
   find: "    headers.update(key_header(core, idempotency_key))\n"
   replace: "    key_header(core, idempotency_key)\n"
   cases:
@@ -123,7 +123,7 @@
 
 - name: etag-without-quotes
   about: A version is sent as a bare number instead of an ETag.
-  file: themis/entities.py
+  file: themis/_flows/entities.py
   find: "return \", \".join(f'\"{version}\"' for version in"
   replace: "return \", \".join(f'{version}' for version in"
   cases:
@@ -149,7 +149,7 @@
 
 - name: batch-reordered
   about: Batch outcomes are assigned to items in reverse order.
-  file: themis/batch.py
+  file: themis/_flows/batch.py
   find: "zip(request.items, result.outcomes, strict=True)"
   replace: "zip(reversed(request.items), result.outcomes, strict=True)"
   cases:
@@ -325,7 +325,7 @@
 
 - name: writing-query-repeated
   about: A write query is retried like a read.
-  file: themis/queries.py
+  file: themis/_flows/queries.py
   find: "core, writes = self._core, self._send is None and may_write(self._text)"
   replace: "core, writes = self._core, False"
   cases:
@@ -334,7 +334,7 @@
 
 - name: rows-not-counted
   about: A cursor request omits the number of rows received.
-  file: themis/queries.py
+  file: themis/_flows/queries.py
   find: "QueryNext(after=after)"
   replace: "QueryNext()"
   cases:
@@ -342,7 +342,7 @@
 
 - name: name-kept-back
   about: "The name of an entity is not sent with it."
-  file: themis/entities.py
+  file: themis/_flows/entities.py
   find: "    if where.name:\n"
   replace: "    if False:\n"
   cases:
@@ -351,7 +351,7 @@
 
 - name: query-without-its-session
   about: Replica queries omit the session token.
-  file: themis/calls.py
+  file: themis/_flows/calls.py
   find: "            headers[HEADER] = seen\n"
   replace: "            pass\n"
   cases:
@@ -383,7 +383,7 @@
 
 - name: a-deadline-for-each-round
   about: Retried batch items ignore the call's deadline.
-  file: themis/batch.py
+  file: themis/_flows/batch.py
   find: "timeout_s = job.deadline - core.clock()"
   replace: "timeout_s = 8.0"
   cases:
@@ -391,7 +391,7 @@
 
 - name: patience-of-items-ignored
   about: A batch item's retry delay is ignored.
-  file: themis/batch_items.py
+  file: themis/_flows/batch_items.py
   find: "return float(max(delays)) if delays else None"
   replace: "return None"
   cases:

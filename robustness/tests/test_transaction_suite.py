@@ -17,7 +17,7 @@ from robustness.suites.transactions import TransactionSuite
 from robustness.tests.test_planted import Nothing
 from robustness.timeline import Timeline
 from themis import AsyncThemisClient
-from themis.changes import ChangeReader
+from themis._flows.changes import ChangeReader
 from themis.transaction_buffer import TransactionBuffer
 
 pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")

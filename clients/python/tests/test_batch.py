@@ -163,7 +163,7 @@ def test_a_batch_without_any_response_raises(server: ScriptedServer, connect: Co
 def test_one_request_that_fails_does_not_hide_the_others(
     server: ScriptedServer, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("themis.batch.BATCH_ITEMS_MAX", 20)
+    monkeypatch.setattr("themis._flows.batch.BATCH_ITEMS_MAX", 20)
     client, uuids = connect(server.urls, max_retries=0), new_uuids(60)
     server.faults = [Fault("close_after_commit", path="/batch", skip=1, times=99)]
     result = client.batch_put("document", "users", {uuid: {} for uuid in uuids})
@@ -216,7 +216,7 @@ def uuids_at(server: ScriptedServer, *nodes: int) -> list[str]:
 def test_a_batch_without_any_response_reports_if_any_of_it_may_be_written(
     server: ScriptedServer, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("themis.batch.BATCH_ITEMS_MAX", 1)
+    monkeypatch.setattr("themis._flows.batch.BATCH_ITEMS_MAX", 1)
     server.faults = [Fault("status", path="/batch"), Fault("close_after_commit", path="/batch", times=99)]
     with pytest.raises(TransportError, match="outcome is unknown") as caught:
         connect(server.urls, max_retries=0).batch_put("document", "users", {"a": {}, "b": {}})

@@ -10,10 +10,10 @@ import pytest
 from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Effect, FetchToken, Flow, LoadTopology, Send, Sleep
 from themis._core.retry_loop import perform
+from themis._flows.arguments import build_core
+from themis._flows.calls import fetch_all_pages
+from themis._flows.cluster import health
 from themis._generated.models import NamespaceList
-from themis.arguments import build_core
-from themis.calls import fetch_all_pages
-from themis.cluster import health
 from themis.errors import TimeoutError, TransportError, Unavailable
 from themis.hooks import Hooks, RequestStart
 from themis.retry import RetryPolicy

@@ -7,8 +7,8 @@ import pytest
 
 import themis
 from clients.python.tests.scripted_queries import query_response
-from themis import document_readers
 from themis._core.router import Router
+from themis._flows import document_readers
 from themis.testing import FakeTransport, problem_response
 from themis.transport.message import FailureKind, Request, Response, TransportFailure
 

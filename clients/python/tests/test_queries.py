@@ -28,8 +28,8 @@ from themis import (
     Unavailable,
     Urn,
 )
+from themis._flows.queries import may_write
 from themis._generated.models import QueryOptions, QueryRequest
-from themis.queries import may_write
 from themis.testing import FailureKind, FakeTransport, Request, Response, TransportFailure, json_response
 
 NUMBERS = "FOR i IN 1..{} RETURN i"

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis.keys import keys_in
+from themis._flows.keys import keys_in
 from themis.urn import (
     MODELS,
     NIL_UUID,

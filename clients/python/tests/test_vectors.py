@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import xxhash
 
-from themis.entities import format_etags, parse_etag
+from themis._flows.entities import format_etags, parse_etag
 from themis.names import InvalidName, key_of
 from themis.placement import TokenTable, build_token_table, key_hash, ring_tokens
 from themis.urn import InvalidUrn, Urn

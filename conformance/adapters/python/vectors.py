@@ -11,7 +11,7 @@ from typing import Any
 from xxhash import xxh64_hexdigest
 
 from themis import InvalidUrn, TokenTable, Urn, key_hash
-from themis.entities import format_etags, parse_etag
+from themis._flows.entities import format_etags, parse_etag
 from themis.names import key_of
 from themis.placement import build_token_table, ring_tokens
 

@@ -20,6 +20,43 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from themis._codec.json_codec import read_as as read_as
+    from themis._flows.batch_result import BatchFailure as BatchFailure
+    from themis._flows.batch_result import BatchGetResult as BatchGetResult
+    from themis._flows.batch_result import BatchResult as BatchResult
+    from themis._flows.batch_result import PutManyResult as PutManyResult
+    from themis._flows.call_options import DocumentMatch as DocumentMatch
+    from themis._flows.call_options import DocumentPath as DocumentPath
+    from themis._flows.call_options import FeedSettings as FeedSettings
+    from themis._flows.call_options import IndexSettings as IndexSettings
+    from themis._flows.call_options import PathSettings as PathSettings
+    from themis._flows.call_options import PendingWrite as PendingWrite
+    from themis._flows.call_options import PointSettings as PointSettings
+    from themis._flows.call_options import QuerySettings as QuerySettings
+    from themis._flows.call_options import ReadSettings as ReadSettings
+    from themis._flows.call_options import TraversalSettings as TraversalSettings
+    from themis._flows.call_options import VectorSettings as VectorSettings
+    from themis._flows.call_options import WriteReceipt as WriteReceipt
+    from themis._flows.changes import AsyncChangeFeed as AsyncChangeFeed
+    from themis._flows.changes import Change as Change
+    from themis._flows.changes import ChangeFeed as ChangeFeed
+    from themis._flows.cluster import NodeHealth as NodeHealth
+    from themis._flows.document_queries import UpdateOperators as UpdateOperators
+    from themis._flows.entities import NOT_MODIFIED as NOT_MODIFIED
+    from themis._flows.entities import Entity as Entity
+    from themis._flows.entities import WriteResult as WriteResult
+    from themis._flows.listing import AsyncEntityIterator as AsyncEntityIterator
+    from themis._flows.listing import EntityIterator as EntityIterator
+    from themis._flows.listing import ListedEntity as ListedEntity
+    from themis._flows.page import Page as Page
+    from themis._flows.query_result import Plan as Plan
+    from themis._flows.query_result import QueryWarning as QueryWarning
+    from themis._flows.query_result import Rows as Rows
+    from themis._flows.row_stream import AsyncRowStream as AsyncRowStream
+    from themis._flows.row_stream import RowStream as RowStream
+    from themis._flows.search import FacetCount as FacetCount
+    from themis._flows.search import SearchHit as SearchHit
+    from themis._flows.search import SearchResult as SearchResult
+    from themis._flows.search import SearchSettings as SearchSettings
     from themis._generated.async_admin import AsyncAdmin as AsyncAdmin
     from themis._generated.async_client import AsyncThemisClient as AsyncThemisClient
     from themis._generated.async_database import AsyncDatabase as AsyncDatabase
@@ -68,27 +105,7 @@ if TYPE_CHECKING:
     from themis._generated.models import UnreachableNode as UnreachableNode
     from themis._generated.models import VersionInfo as VersionInfo
     from themis.admin import Admin as Admin
-    from themis.batch_result import BatchFailure as BatchFailure
-    from themis.batch_result import BatchGetResult as BatchGetResult
-    from themis.batch_result import BatchResult as BatchResult
-    from themis.batch_result import PutManyResult as PutManyResult
-    from themis.call_options import DocumentMatch as DocumentMatch
-    from themis.call_options import DocumentPath as DocumentPath
-    from themis.call_options import FeedSettings as FeedSettings
-    from themis.call_options import IndexSettings as IndexSettings
-    from themis.call_options import PathSettings as PathSettings
-    from themis.call_options import PendingWrite as PendingWrite
-    from themis.call_options import PointSettings as PointSettings
-    from themis.call_options import QuerySettings as QuerySettings
-    from themis.call_options import ReadSettings as ReadSettings
-    from themis.call_options import TraversalSettings as TraversalSettings
-    from themis.call_options import VectorSettings as VectorSettings
-    from themis.call_options import WriteReceipt as WriteReceipt
-    from themis.changes import AsyncChangeFeed as AsyncChangeFeed
-    from themis.changes import Change as Change
-    from themis.changes import ChangeFeed as ChangeFeed
     from themis.client import ThemisClient as ThemisClient
-    from themis.cluster import NodeHealth as NodeHealth
     from themis.connection import ConnectOptions as ConnectOptions
     from themis.connection import connect as connect
     from themis.connection import connect_async as connect_async
@@ -96,10 +113,6 @@ if TYPE_CHECKING:
     from themis.database_transaction import DatabaseTransaction as DatabaseTransaction
     from themis.database_transaction import TransactionDocumentCollection as TransactionDocumentCollection
     from themis.document_collection import DocumentCollection as DocumentCollection
-    from themis.document_queries import UpdateOperators as UpdateOperators
-    from themis.entities import NOT_MODIFIED as NOT_MODIFIED
-    from themis.entities import Entity as Entity
-    from themis.entities import WriteResult as WriteResult
     from themis.errors import AlreadyExists as AlreadyExists
     from themis.errors import ApiError as ApiError
     from themis.errors import BadRequest as BadRequest
@@ -144,24 +157,11 @@ if TYPE_CHECKING:
     from themis.hooks import RequestEnd as RequestEnd
     from themis.hooks import RequestRetry as RequestRetry
     from themis.hooks import RequestStart as RequestStart
-    from themis.listing import AsyncEntityIterator as AsyncEntityIterator
-    from themis.listing import EntityIterator as EntityIterator
-    from themis.listing import ListedEntity as ListedEntity
     from themis.names import InvalidName as InvalidName
-    from themis.page import Page as Page
     from themis.placement import TokenTable as TokenTable
     from themis.placement import key_hash as key_hash
-    from themis.query_result import Plan as Plan
-    from themis.query_result import QueryWarning as QueryWarning
-    from themis.query_result import Rows as Rows
     from themis.retry import RetryBudget as RetryBudget
     from themis.retry import RetryPolicy as RetryPolicy
-    from themis.row_stream import AsyncRowStream as AsyncRowStream
-    from themis.row_stream import RowStream as RowStream
-    from themis.search import FacetCount as FacetCount
-    from themis.search import SearchHit as SearchHit
-    from themis.search import SearchResult as SearchResult
-    from themis.search import SearchSettings as SearchSettings
     from themis.transport import TlsOptions as TlsOptions
     from themis.urn import InvalidUrn as InvalidUrn
     from themis.urn import Urn as Urn
@@ -332,11 +332,11 @@ _MODULES = {
         "Topology", "UnreachableNode", "VersionInfo",
     ],
     "_generated.async_client": ["AsyncThemisClient"],
-    "batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
-    "changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
+    "_flows.batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
+    "_flows.changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
     "client": ["ThemisClient"],
-    "cluster": ["NodeHealth"],
-    "call_options": [
+    "_flows.cluster": ["NodeHealth"],
+    "_flows.call_options": [
         "DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt", "FeedSettings", "IndexSettings",
         "PathSettings", "PointSettings", "QuerySettings", "ReadSettings", "TraversalSettings", "VectorSettings",
     ],
@@ -344,8 +344,8 @@ _MODULES = {
     "database": ["Database"],
     "database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],
     "document_collection": ["DocumentCollection"],
-    "document_queries": ["UpdateOperators"],
-    "entities": ["NOT_MODIFIED", "Entity", "WriteResult"],
+    "_flows.document_queries": ["UpdateOperators"],
+    "_flows.entities": ["NOT_MODIFIED", "Entity", "WriteResult"],
     "errors": [
         "AlreadyExists", "ApiError", "BadRequest", "BatchError", "ClientClosed", "CollectionNotFound",
         "ConfigurationError", "Conflict", "DiskFull", "EncodingError", "EntityNotFound", "Forbidden",
@@ -358,14 +358,14 @@ _MODULES = {
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],
     "_codec.json_codec": ["read_as"],
-    "listing": ["AsyncEntityIterator", "EntityIterator", "ListedEntity"],
+    "_flows.listing": ["AsyncEntityIterator", "EntityIterator", "ListedEntity"],
     "names": ["InvalidName"],
-    "page": ["Page"],
+    "_flows.page": ["Page"],
     "placement": ["TokenTable", "key_hash"],
-    "query_result": ["Plan", "QueryWarning", "Rows"],
+    "_flows.query_result": ["Plan", "QueryWarning", "Rows"],
     "retry": ["RetryBudget", "RetryPolicy"],
-    "row_stream": ["AsyncRowStream", "RowStream"],
-    "search": ["FacetCount", "SearchHit", "SearchResult", "SearchSettings"],
+    "_flows.row_stream": ["AsyncRowStream", "RowStream"],
+    "_flows.search": ["FacetCount", "SearchHit", "SearchResult", "SearchSettings"],
     "transport": ["TlsOptions"],
     "urn": ["InvalidUrn", "Urn"],
 }  # fmt: skip

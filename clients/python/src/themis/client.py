@@ -8,11 +8,14 @@ from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 from themis._core.flow import Flow
 from themis._core.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis._core.sync_driver import SyncDriver
+from themis._flows.arguments import namespace_of, read_options
+from themis._flows.changes import ChangeFeed, ChangeReader
+from themis._flows.listing import EntityIterator, check_listing, list_page
+from themis._flows.queries import CursorReader, merge_params
+from themis._flows.row_stream import RowStream
 from themis._generated.methods import OperationMethods
 from themis._generated.models import ChangeType, Model
-from themis.arguments import namespace_of, read_options
 from themis.batch_methods import BatchMethods
-from themis.changes import ChangeFeed, ChangeReader
 from themis.client_core import build_core
 from themis.client_state import ClientState
 from themis.cluster_methods import ClusterMethods
@@ -20,12 +23,9 @@ from themis.document_collection import DocumentCollection
 from themis.entity_methods import EntityMethods
 from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
-from themis.listing import EntityIterator, check_listing, list_page
 from themis.points_methods import PointsMethods
-from themis.queries import CursorReader, merge_params
 from themis.query_methods import QueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
-from themis.row_stream import RowStream
 from themis.transaction import TransactionStarter
 from themis.transport.coalescing import CoalescingSocketTransport
 from themis.transport.message import Transport

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from themis import cluster
+from themis._flows import cluster
+from themis._flows.cluster import NodeHealth
 from themis._generated.models import Topology
-from themis.cluster import NodeHealth
 from themis.methods import Methods
 
 __all__ = ["ClusterMethods"]

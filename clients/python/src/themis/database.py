@@ -8,23 +8,23 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
-from themis import queries
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
-from themis.admin import Admin
-from themis.call_options import (
+from themis._flows import queries
+from themis._flows.call_options import (
     FeedSettings,
     QuerySettings,
     client_options,
 )
-from themis.changes import ChangeFeed, ChangeReader
+from themis._flows.changes import ChangeFeed, ChangeReader
+from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
+from themis._flows.frame_queries import query_frame
+from themis._flows.query_result import Plan, Rows
+from themis._flows.row_stream import RowStream
+from themis.admin import Admin
 from themis.client import ThemisClient
 from themis.database_transaction import DatabaseTransaction
-from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis.document_collection import DocumentCollection
-from themis.frame_queries import query_frame
-from themis.query_result import Plan, Rows
-from themis.row_stream import RowStream
 
 if TYPE_CHECKING:
     import pandas

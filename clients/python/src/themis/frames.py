@@ -10,7 +10,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from themis._codec.frame_builder import FrameBuilder, load
-from themis.queries import ROWS_MAX
+from themis._flows.queries import ROWS_MAX
 
 if TYPE_CHECKING:
     import pandas

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from themis import points as flows
+from themis._flows import points as flows
+from themis._flows.points import Points, Tags
 from themis._generated.models import TimeUnit
 from themis.methods import Methods
-from themis.points import Points, Tags
 
 __all__ = ["PointsMethods"]
 

@@ -20,20 +20,25 @@ from weakref import ref
 
 import msgspec
 
-from themis import batch, entities, queries, transaction_requests
+from themis import transaction_requests
 from themis._codec.json_codec import Document, decode_document, encode_document
 from themis._codec.pydantic_models import is_model
 from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Flow
 from themis._core.options import STRONG, check_choice
 from themis._core.retry_loop import perform
+from themis._flows import batch, entities, queries
+from themis._flows.calls import decode_body, key_header
+from themis._flows.document_codec import DocumentCodec
+from themis._flows.document_queries import DocumentQueries, UpdateOperators
+from themis._flows.documents import split_address
+from themis._flows.edges import is_edge
+from themis._flows.entities import IfMatch
+from themis._flows.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
+from themis._flows.model_patch import ModelPatch
+from themis._flows.named_errors import duplicate_key, local_error, with_name
+from themis._flows.primary_keys import find_schema, generate_key, primary_key_of
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
-from themis.calls import decode_body, key_header
-from themis.document_codec import DocumentCodec
-from themis.document_queries import DocumentQueries, UpdateOperators
-from themis.documents import split_address
-from themis.edges import is_edge
-from themis.entities import IfMatch
 from themis.errors import (
     ApiError,
     ConfigurationError,
@@ -42,11 +47,7 @@ from themis.errors import (
     TransactionConflict,
     TransactionEnded,
 )
-from themis.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
-from themis.model_patch import ModelPatch
-from themis.named_errors import duplicate_key, local_error, with_name
 from themis.placement import key_hash
-from themis.primary_keys import find_schema, generate_key, primary_key_of
 from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.urn import Urn
 

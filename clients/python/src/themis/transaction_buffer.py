@@ -8,10 +8,10 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 import msgspec
 
 from themis._codec.merge_patch import apply_patch, compose_patches
+from themis._flows.keys import Address
+from themis._flows.named_errors import local_error
 from themis._generated.models import TransactionRetry
 from themis.errors import ApiError
-from themis.keys import Address
-from themis.named_errors import local_error
 from themis.urn import Urn, UrnPrefix
 
 __all__ = [

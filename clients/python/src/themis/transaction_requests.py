@@ -7,13 +7,13 @@ from typing import Final, TypeVar
 
 import msgspec
 
-from themis import queries
 from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.options import STRONG
 from themis._core.retry_loop import perform
+from themis._flows import queries
+from themis._flows.calls import decode_body
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
-from themis.calls import decode_body
 from themis.errors import ApiError, ThemisError
 from themis.hooks import logger
 from themis.placement import key_hash

@@ -26,8 +26,8 @@ def small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("themis_cli.files.json_values.CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "CHUNK_ROWS", 7)
     monkeypatch.setattr(deferred_rows, "_TRANSACTION_ROWS", 12)
-    monkeypatch.setattr("themis.put_many._ITEMS", 7)
-    monkeypatch.setattr("themis.batch.BATCH_ITEMS_MAX", 7)
+    monkeypatch.setattr("themis._flows.put_many._ITEMS", 7)
+    monkeypatch.setattr("themis._flows.batch.BATCH_ITEMS_MAX", 7)
 
 
 def create(db: ThemisClient, name: str, *references: str, schema: Any = None, **table: Any) -> None:

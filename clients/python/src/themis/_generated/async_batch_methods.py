@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from themis import batch
 from themis._codec.json_codec import Document
 from themis._core.options import Consistency, IdempotencyKey
+from themis._flows import batch
+from themis._flows.arguments import delete_entries, keys_of, namespace_of, put_entries, read_options
+from themis._flows.batch import PutItems
+from themis._flows.batch_result import BatchGetResult, BatchResult
+from themis._flows.entities import WriteResult
+from themis._flows.keys import EntityKey, keys_in
 from themis._generated.models import Model
-from themis.arguments import delete_entries, keys_of, namespace_of, put_entries, read_options
-from themis.batch import PutItems
-from themis.batch_result import BatchGetResult, BatchResult
-from themis.entities import WriteResult
-from themis.keys import EntityKey, keys_in
 from themis.methods import AsyncMethods
 from themis.urn import Urn
 

@@ -12,11 +12,14 @@ from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 from themis._core.flow import Flow
 from themis._core.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis._core.async_driver import AsyncDriver
+from themis._flows.arguments import namespace_of, read_options
+from themis._flows.changes import AsyncChangeFeed, ChangeReader
+from themis._flows.listing import AsyncEntityIterator, check_listing, list_page
+from themis._flows.queries import CursorReader, merge_params
+from themis._flows.row_stream import AsyncRowStream
 from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.models import ChangeType, Model
-from themis.arguments import namespace_of, read_options
 from themis._generated.async_batch_methods import AsyncBatchMethods
-from themis.changes import AsyncChangeFeed, ChangeReader
 from themis.client_core import build_core
 from themis.client_state import ClientState
 from themis._generated.async_cluster_methods import AsyncClusterMethods
@@ -24,12 +27,9 @@ from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis._generated.async_entity_methods import AsyncEntityMethods
 from themis._generated.async_frame_methods import AsyncFrameMethods
 from themis.hooks import Hooks
-from themis.listing import AsyncEntityIterator, check_listing, list_page
 from themis._generated.async_points_methods import AsyncPointsMethods
-from themis.queries import CursorReader, merge_params
 from themis._generated.async_query_methods import AsyncQueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
-from themis.row_stream import AsyncRowStream
 from themis.transaction import AsyncTransactionStarter
 from themis.transport.coalescing import CoalescingStreamTransport
 from themis.transport.message import AsyncTransport

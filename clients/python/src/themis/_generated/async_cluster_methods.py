@@ -5,9 +5,9 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
-from themis import cluster
+from themis._flows import cluster
+from themis._flows.cluster import NodeHealth
 from themis._generated.models import Topology
-from themis.cluster import NodeHealth
 from themis.methods import AsyncMethods
 
 __all__ = ["AsyncClusterMethods"]

@@ -14,23 +14,23 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
-from themis import queries
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
-from themis._generated.async_admin import AsyncAdmin
-from themis.call_options import (
+from themis._flows import queries
+from themis._flows.call_options import (
     FeedSettings,
     QuerySettings,
     client_options,
 )
-from themis.changes import AsyncChangeFeed, ChangeReader
+from themis._flows.changes import AsyncChangeFeed, ChangeReader
+from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
+from themis._flows.frame_queries import query_frame
+from themis._flows.query_result import Plan, Rows
+from themis._flows.row_stream import AsyncRowStream
+from themis._generated.async_admin import AsyncAdmin
 from themis._generated.async_client import AsyncThemisClient
 from themis._generated.async_database_transaction import AsyncDatabaseTransaction
-from themis.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._generated.async_document_collection import AsyncDocumentCollection
-from themis.frame_queries import query_frame
-from themis.query_result import Plan, Rows
-from themis.row_stream import AsyncRowStream
 
 if TYPE_CHECKING:
     import pandas

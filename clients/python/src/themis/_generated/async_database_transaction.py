@@ -12,27 +12,27 @@ from collections.abc import AsyncIterable
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Generic, NoReturn, Self, TypeVar, Unpack, overload
 
-from themis import queries
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
 from themis._core.flow import Flow, AsyncRunner
-from themis.bulk_writes import async_items_of
-from themis.call_options import (
+from themis._flows import queries
+from themis._flows.bulk_writes import async_items_of
+from themis._flows.call_options import (
     UNCONDITIONAL,
     Condition,
     PendingWrite,
     key_list,
     revision_of,
 )
-from themis.document_codec import DocumentCodec
+from themis._flows.document_codec import DocumentCodec
+from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis._flows.keys import EntityKey, keys_in
+from themis._flows.page import Page
+from themis._flows.put_many import Documents
+from themis._flows.query_result import Rows
 from themis._generated.async_document_collection import AsyncDocumentCollection
-from themis.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis.errors import ConfigurationError
-from themis.keys import EntityKey, keys_in
-from themis.page import Page
-from themis.put_many import Documents
-from themis.query_result import Rows
 from themis.transaction_attempt import Attempt, CollectionRef
 from themis.transaction_scheduler import AsyncCallScheduler
 

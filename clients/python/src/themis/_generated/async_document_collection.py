@@ -13,18 +13,16 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Generic, TypeVar, Unpack, overload
 
-from themis import batch, entities, patches
 from themis._base.document_type import DocumentT
 from themis._codec.arrays import Array
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
 from themis._core.flow import Flow
 from themis._core.options import Consistency, IdempotencyKey
-from themis._generated.async_methods import AsyncOperationMethods
-from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
-from themis.arguments import read_options
-from themis.bulk_writes import async_items_of, async_put_all
-from themis.call_options import (
+from themis._flows import batch, entities, patches
+from themis._flows.arguments import read_options
+from themis._flows.bulk_writes import async_items_of, async_put_all
+from themis._flows.call_options import (
     UNCONDITIONAL,
     Condition,
     DocumentMatch,
@@ -41,20 +39,22 @@ from themis.call_options import (
     receipt_of,
     revision_of,
 )
-from themis.calls import timeout_of
-from themis.changes import AsyncChangeFeed, ChangeReader
-from themis.collection_model import ModelDetector
-from themis.document_codec import DocumentCodec
-from themis.document_queries import DocumentQueries, Filter, UpdateOperators
-from themis.edges import is_edge
+from themis._flows.calls import timeout_of
+from themis._flows.changes import AsyncChangeFeed, ChangeReader
+from themis._flows.collection_model import ModelDetector
+from themis._flows.document_codec import DocumentCodec
+from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis._flows.edges import is_edge
+from themis._flows.keys import CollectionKeys, EntityKey
+from themis._flows.page import Page
+from themis._flows.points import Points, Tags, append
+from themis._flows.provisioning import ensure_collection, has_expressions
+from themis._flows.put_many import Documents
+from themis._flows.row_stream import AsyncRowStream
+from themis._flows.search import SearchResult, SearchSettings, search_documents
+from themis._generated.async_methods import AsyncOperationMethods
+from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.errors import CollectionNotFound, NamespaceNotFound
-from themis.keys import CollectionKeys, EntityKey
-from themis.page import Page
-from themis.points import Points, Tags, append
-from themis.provisioning import ensure_collection, has_expressions
-from themis.put_many import Documents
-from themis.row_stream import AsyncRowStream
-from themis.search import SearchResult, SearchSettings, search_documents
 
 __all__ = ["AsyncDocumentCollection"]
 

@@ -5,10 +5,10 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
-from themis import points as flows
+from themis._flows import points as flows
+from themis._flows.points import Points, Tags
 from themis._generated.models import TimeUnit
 from themis.methods import AsyncMethods
-from themis.points import Points, Tags
 
 __all__ = ["AsyncPointsMethods"]
 

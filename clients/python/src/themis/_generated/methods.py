@@ -147,13 +147,13 @@ from themis._generated.models import (
 from collections.abc import Sequence
 from typing import Any, Literal, cast
 from themis._codec.arrays import Array, as_builtin
-from themis.calls import call_operation, fetch_all_pages
+from themis._flows.calls import call_operation, fetch_all_pages
 from themis.methods import Methods
 from themis._core.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
-from themis.points import resolve_collection_arguments, decode_series
-from themis.provisioning import or_existing, until_converted, until_ready
+from themis._flows.points import resolve_collection_arguments, decode_series
+from themis._flows.provisioning import or_existing, until_converted, until_ready
 from themis._codec.schemas import Shape, to_json_schema
-from themis.arguments import encode_filter, encode_values, namespace_of, read_options, resolve_alias
+from themis._flows.arguments import encode_filter, encode_values, namespace_of, read_options, resolve_alias
 
 __all__ = ["AdminMethods", "OperationMethods"]
 

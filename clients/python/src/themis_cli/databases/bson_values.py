@@ -9,8 +9,8 @@ from typing import Any, Final
 
 import msgspec
 
+from themis._flows.primary_keys import row_key
 from themis.names import normalized
-from themis.primary_keys import row_key
 from themis_cli.databases.json_numbers import storable_json
 from themis_cli.files.dates import from_nanoseconds
 from themis_cli.files.errors import import_optional

@@ -11,7 +11,7 @@ from xxhash import xxh3_128_intdigest
 
 from themis import ThemisClient
 from themis._core.options import STRONG
-from themis.calls import call_operation
+from themis._flows.calls import call_operation
 
 __all__ = ["Digest", "stored_digest"]
 

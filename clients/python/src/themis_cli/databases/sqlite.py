@@ -18,8 +18,8 @@ from typing import Any, Final
 
 import msgspec
 
+from themis._flows.primary_keys import join_key
 from themis.names import key_of
-from themis.primary_keys import join_key
 from themis_cli.databases import sqlite_catalog as catalog
 from themis_cli.databases.differences import Difference, UniqueDifference
 from themis_cli.databases.generators import sqlite_generator

@@ -13,8 +13,8 @@ import msgspec
 
 from themis import EncodingError, ThemisClient
 from themis._codec.json_codec import encode_document
+from themis._flows.primary_keys import join_key
 from themis._generated.models import Collection
-from themis.primary_keys import join_key
 from themis_cli import exact_json
 from themis_cli.databases.digest import Digest, stored_digest
 from themis_cli.databases.source import SourceTable, stored_key

@@ -37,8 +37,8 @@ from themis import (
     Unavailable,
     UniqueViolation,
 )
+from themis._flows.primary_keys import offered_key
 from themis._generated.models import Model
-from themis.primary_keys import offered_key
 from themis_cli.exact_json import QuotedNumber
 from themis_cli.files.constraints import Constraints, uuid_of
 from themis_cli.files.errors import FileError

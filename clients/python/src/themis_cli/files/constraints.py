@@ -7,8 +7,8 @@ from copy import deepcopy
 from typing import Any, NamedTuple
 
 from themis import ThemisClient
+from themis._flows.primary_keys import join_key
 from themis.names import InvalidName, key_of
-from themis.primary_keys import join_key
 from themis_cli.files.reader import is_list, is_object
 from themis_cli.schema.definitions import SQL_TYPE, fetch_schema
 

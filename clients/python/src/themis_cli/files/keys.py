@@ -9,7 +9,7 @@ from typing import Any, Final
 from unicodedata import normalize
 from uuid import UUID
 
-from themis.primary_keys import join_key
+from themis._flows.primary_keys import join_key
 from themis_cli import exact_json
 from themis_cli.files.series import is_point
 

@@ -13,8 +13,8 @@ import msgspec
 
 from themis import BadRequest, EncodingError, ThemisClient
 from themis._codec.json_codec import encode_document
+from themis._flows.calls import call_operation
 from themis._generated.models import LoadResult
-from themis.calls import call_operation
 from themis_cli import exact_json
 from themis_cli.files.batch_writer import TRANSIENT_ERRORS, BatchWriter, Item
 from themis_cli.files.checkpoint import Checkpoint

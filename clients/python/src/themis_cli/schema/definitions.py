@@ -10,8 +10,8 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from themis import ForeignKeyDefinition, NamespaceNotFound, NotFound, ThemisClient
+from themis._flows.provisioning import has_expressions
 from themis._generated.models import CollectionOptionsChange, EdgeDefinition, IndexScope, IndexType, Model, OnDelete
-from themis.provisioning import has_expressions
 
 __all__ = [
     "MIGRATIONS",

@@ -12,8 +12,8 @@ from msgspec.structs import asdict, replace
 
 from themis import ConfigurationError
 from themis._core.options import check_name
+from themis._flows.provisioning import has_expressions
 from themis._generated.models import CollectionOptionsChange, EdgeDefinition, Model
-from themis.provisioning import has_expressions
 from themis_cli.schema.definitions import (
     MIGRATIONS,
     CollectionDefinition,

@@ -10,8 +10,8 @@ import msgspec
 from msgspec.structs import replace
 
 from themis import BadRequest, ThemisClient
+from themis._flows.calls import call_operation
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
-from themis.calls import call_operation
 from themis_cli.schema.atomic import AtomicChange, await_earlier_runs, label_of
 from themis_cli.schema.defects import find_defects
 from themis_cli.schema.definitions import (

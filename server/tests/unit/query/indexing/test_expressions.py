@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.unit.query.helpers import rows
-from themis.provisioning import has_expressions
+from themis._flows.provisioning import has_expressions
 from themis_server._generated.models import IndexCreate
 from themis_server.api.handlers.index_definition import apparent_expressions, definition_of
 from themis_server.errors import ThemisServerError

@@ -7,7 +7,7 @@ from typing import Any, Generic, TypeVar, overload
 
 from themis._base.batch_outcomes import BatchFailure, PutManyResult
 from themis._base.document_type import DocumentT
-from themis.entities import Entity
+from themis._flows.entities import Entity
 from themis.errors import BatchError, EncodingError, summarize_failures
 from themis.urn import Urn
 

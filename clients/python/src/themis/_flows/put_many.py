@@ -20,11 +20,13 @@ import msgspec
 
 from themis._codec.frame_documents import Frame
 from themis._codec.json_codec import Document, encode_document
+from themis._flows.batch_items import Item, put_item
+from themis._flows.batch_result import BatchFailure, BatchResult, PutManyResult
+from themis._flows.documents import split_key
+from themis._flows.edges import is_edge
+from themis._flows.keys import CollectionKeys, EntityKey
+from themis._flows.primary_keys import offered_key, primary_key_of
 from themis._generated.models import CollectionSchema
-from themis.batch_items import Item, put_item
-from themis.batch_result import BatchFailure, BatchResult, PutManyResult
-from themis.documents import split_key
-from themis.edges import is_edge
 from themis.errors import (
     ConfigurationError,
     EncodingError,
@@ -32,9 +34,7 @@ from themis.errors import (
     SchemaViolation,
     ThemisError,
 )
-from themis.keys import CollectionKeys, EntityKey
 from themis.names import Key
-from themis.primary_keys import offered_key, primary_key_of
 from themis.urn import InvalidUrn
 
 __all__ = ["Batch", "BulkLoader", "Documents", "Outcome"]

@@ -16,8 +16,8 @@ from themis._base.document_type import DocumentT
 from themis._core.core import Core
 from themis._core.flow import AsyncRunner, Flow, Runner
 from themis._core.options import ReadOptions, check_name
+from themis._flows.calls import call_operation
 from themis._generated.models import EntityList
-from themis.calls import call_operation
 from themis.errors import ConfigurationError
 from themis.urn import Urn
 

@@ -10,8 +10,8 @@ from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Flow
 from themis._core.retry_loop import perform
 from themis._core.topology import TopologyView
+from themis._flows.calls import decode_body, timeout_of
 from themis._generated.models import Topology
-from themis.calls import decode_body, timeout_of
 from themis.errors import ConfigurationError, TimeoutError, TransportError
 from themis.transport.message import Endpoint
 

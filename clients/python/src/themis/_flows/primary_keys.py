@@ -13,8 +13,8 @@ import msgspec
 from themis._codec.json_codec import decode_document
 from themis._core.core import Core
 from themis._core.flow import Flow
+from themis._flows.calls import call_operation
 from themis._generated.models import CollectionSchema, SequenceValue
-from themis.calls import call_operation
 from themis.errors import NotFound, SchemaViolation, ThemisError
 from themis.names import InvalidName, key_of
 

@@ -23,18 +23,18 @@ from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES
 from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Flow
 from themis._core.options import IdempotencyKey
+from themis._flows.calls import key_header, read_level
+from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
+from themis._flows.document_readers import DocumentReader, ResumingReader
+from themis._flows.edges import is_edge
+from themis._flows.entities import IfMatch, versions_of
+from themis._flows.keys import Address, PrimaryKeyValue, resolve_address
+from themis._flows.named_errors import with_name
+from themis._flows.page import Page
+from themis._flows.queries import CursorReader, Sender
+from themis._flows.query_result import emit_warnings
 from themis._generated.operations import Operation
-from themis.calls import key_header, read_level
-from themis.document_codec import UNTYPED_CODEC, DocumentCodec
-from themis.document_readers import DocumentReader, ResumingReader
-from themis.edges import is_edge
-from themis.entities import IfMatch, versions_of
 from themis.errors import ConfigurationError, EncodingError, EntityNotFound
-from themis.keys import Address, PrimaryKeyValue, resolve_address
-from themis.named_errors import with_name
-from themis.page import Page
-from themis.queries import CursorReader, Sender
-from themis.query_result import emit_warnings
 
 __all__ = ["DocumentQueries", "FieldPaths", "Filter", "UpdateOperators"]
 

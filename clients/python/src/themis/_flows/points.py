@@ -11,9 +11,9 @@ from themis._codec.arrays import as_builtin
 from themis._core.core import Core
 from themis._core.flow import Flow
 from themis._core.options import check_name
+from themis._flows.arguments import namespace_of
+from themis._flows.calls import call_operation
 from themis._generated.models import PointsAppended, PointsToAppend, SeriesFound, SeriesToAppend, TimeUnit
-from themis.arguments import namespace_of
-from themis.calls import call_operation
 from themis.errors import ConfigurationError
 
 __all__ = ["Points", "Tags", "append", "decode_series", "resolve_collection_arguments", "split_arguments"]

@@ -8,11 +8,11 @@ from typing import Any, Final, Never, TypeAlias
 import msgspec
 
 from themis._core.core import Reply
+from themis._flows.batch_result import BatchFailure, BatchGetResult, BatchResult
+from themis._flows.entities import VERSION_MAX, Entity, WriteResult, parse_etag
+from themis._flows.keys import Address
 from themis._generated.models import BatchItem
-from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis.entities import VERSION_MAX, Entity, WriteResult, parse_etag
 from themis.errors import ConfigurationError, EncodingError, ThemisError, api_error
-from themis.keys import Address
 from themis.urn import InvalidUrn, Urn
 
 __all__: list[str] = []

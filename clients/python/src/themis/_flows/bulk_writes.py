@@ -12,11 +12,11 @@ from themis._codec import frame_documents
 from themis._codec.frame_documents import Frame
 from themis._core.core import Core
 from themis._core.flow import AsyncRunner, Flow, Runner
-from themis.batch import put_encoded
-from themis.collection_model import ModelDetector
+from themis._flows.batch import put_encoded
+from themis._flows.collection_model import ModelDetector
+from themis._flows.primary_keys import find_schema
+from themis._flows.put_many import Batch, BulkLoader, Documents, Outcome
 from themis.errors import ThemisError
-from themis.primary_keys import find_schema
-from themis.put_many import Batch, BulkLoader, Documents, Outcome
 
 __all__ = ["async_items_of", "async_put_all", "items_of", "put_all"]
 

@@ -16,11 +16,11 @@ from uuid import UUID
 
 from themis._core.core import Core
 from themis._core.flow import Flow
+from themis._flows.calls import call_operation, timeout_of
+from themis._flows.primary_keys import find_schema, row_key
 from themis._generated.models import Collection, Model
-from themis.calls import call_operation, timeout_of
 from themis.errors import CollectionNotFound, NamespaceNotFound
 from themis.names import InvalidName, Key, key_of, looks_like_uuid
-from themis.primary_keys import find_schema, row_key
 from themis.urn import InvalidUrn, Urn, UrnPrefix, check_texts, parse_prefix
 
 __all__ = ["Address", "EntityKey"]

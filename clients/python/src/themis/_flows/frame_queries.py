@@ -7,9 +7,9 @@ from typing import Any
 from themis._codec.frame_builder import FrameBuilder, Library, load
 from themis._core.core import Core
 from themis._core.flow import Flow
+from themis._flows.queries import full_result_reader
+from themis._flows.query_result import emit_warnings, warnings_of
 from themis.errors import ThemisError
-from themis.queries import full_result_reader
-from themis.query_result import emit_warnings, warnings_of
 
 __all__ = ["query_frame"]
 

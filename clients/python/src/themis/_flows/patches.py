@@ -11,20 +11,20 @@ from typing import Any
 
 import msgspec
 
-from themis import entities
 from themis._codec.json_codec import Document, decode_document
 from themis._codec.pydantic_models import is_model
 from themis._core.core import Call, Core, Reply
 from themis._core.flow import Flow, Sleep
 from themis._core.options import IdempotencyKey
 from themis._core.retry_loop import perform
-from themis.calls import timeout_of
-from themis.document_queries import DocumentQueries, UpdateOperators
-from themis.entities import EntityRef, IfMatch, WriteResult
+from themis._flows import entities
+from themis._flows.calls import timeout_of
+from themis._flows.document_queries import DocumentQueries, UpdateOperators
+from themis._flows.entities import EntityRef, IfMatch, WriteResult
+from themis._flows.keys import Address, resolve_address
+from themis._flows.model_patch import ModelPatch
+from themis._flows.named_errors import local_error
 from themis.errors import PreconditionFailed
-from themis.keys import Address, resolve_address
-from themis.model_patch import ModelPatch
-from themis.named_errors import local_error
 
 __all__ = ["patch"]
 

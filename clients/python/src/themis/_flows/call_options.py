@@ -9,11 +9,11 @@ from typing import Any, Final, Generic, TypeAlias, TypedDict
 
 from themis._base.document_type import DocumentT
 from themis._core.options import Consistency
+from themis._flows.arguments import keys_of
+from themis._flows.entities import WriteResult
+from themis._flows.keys import EntityKey
 from themis._generated.models import ChangeType, EdgeDirection, IndexScope, IndexType, TimeUnit, VectorMetric
-from themis.arguments import keys_of
-from themis.entities import WriteResult
 from themis.errors import ConfigurationError
-from themis.keys import EntityKey
 
 __all__ = ["DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt"]
 

@@ -8,9 +8,9 @@ from typing import TypeVar
 
 from themis._core.core import Core
 from themis._core.flow import Flow
-from themis.batch_result import BatchResult
+from themis._flows.batch_result import BatchResult
+from themis._flows.keys import CollectionKeys, as_urn, is_urn, keys_in
 from themis.errors import ModelMismatch
-from themis.keys import CollectionKeys, as_urn, is_urn, keys_in
 from themis.urn import InvalidUrn, Urn
 
 __all__ = ["ModelDetector"]

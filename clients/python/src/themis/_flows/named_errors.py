@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from themis._flows.keys import Address
 from themis.errors import ApiError, DuplicateKey, api_error
-from themis.keys import Address
 
 __all__ = ["duplicate_key", "local_error", "with_detail", "with_name"]
 

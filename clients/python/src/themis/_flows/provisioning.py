@@ -11,6 +11,8 @@ import msgspec
 
 from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
+from themis._flows.arguments import namespace_of
+from themis._flows.calls import call_operation, timeout_of
 from themis._generated.models import (
     Collection,
     CollectionCreate,
@@ -20,8 +22,6 @@ from themis._generated.models import (
     NamespaceCreate,
     PlacementStatus,
 )
-from themis.arguments import namespace_of
-from themis.calls import call_operation, timeout_of
 from themis.errors import AlreadyExists, ModelMismatch, NamespaceNotFound, TimeoutError, api_error
 
 __all__ = ["ensure_collection", "has_expressions", "or_existing", "until_converted", "until_ready"]

@@ -16,8 +16,8 @@ import msgspec
 
 from themis._codec.json_codec import Document, encode_document
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES
+from themis._flows.keys import Address, CollectionKeys, keys_in
 from themis.errors import ConfigurationError
-from themis.keys import Address, CollectionKeys, keys_in
 from themis.names import Key
 
 __all__ = ["encode_for", "has_only_revision", "split_address", "split_key", "stored_fields"]

@@ -9,7 +9,7 @@ import msgspec
 from themis._codec.json_codec import decode_document, encode_document
 from themis._codec.merge_patch import apply_patch
 from themis._codec.pydantic_models import dump_model, obsolete_members
-from themis.documents import stored_fields
+from themis._flows.documents import stored_fields
 
 __all__ = ["ModelPatch"]
 

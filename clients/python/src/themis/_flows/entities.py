@@ -19,16 +19,16 @@ from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_loop import perform
-from themis.calls import key_header, timeout_of
-from themis.documents import encode_for, has_only_revision, split_address
+from themis._flows.calls import key_header, timeout_of
+from themis._flows.documents import encode_for, has_only_revision, split_address
+from themis._flows.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
+from themis._flows.named_errors import duplicate_key, with_name
 from themis.errors import (
     ConfigurationError,
     EntityNotFound,
     PreconditionFailed,
     SchemaViolation,
 )
-from themis.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
-from themis.named_errors import duplicate_key, with_name
 from themis.placement import key_hash
 from themis.urn import Urn
 

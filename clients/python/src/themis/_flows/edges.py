@@ -8,7 +8,7 @@ from typing import Any, Final
 import msgspec
 
 from themis._codec.json_codec import encode_document
-from themis.keys import is_urn
+from themis._flows.keys import is_urn
 from themis.urn import Urn
 
 __all__ = ["is_edge"]

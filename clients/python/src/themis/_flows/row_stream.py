@@ -17,11 +17,11 @@ from typing import Any, Final, Self, TypeAlias
 from themis._base.document_type import RowT
 from themis._core.core import Core
 from themis._core.flow import Flow
+from themis._flows.queries import CursorReader
+from themis._flows.query_result import QueryWarning, emit_warnings, warnings_of
 from themis._generated.models import QueryExtra, QueryStats
 from themis.errors import ClientClosed, ThemisError
 from themis.hooks import logger
-from themis.queries import CursorReader
-from themis.query_result import QueryWarning, emit_warnings, warnings_of
 
 __all__ = ["AsyncRowStream", "RowStream"]
 

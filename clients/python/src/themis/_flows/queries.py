@@ -18,11 +18,11 @@ from themis._codec.json_codec import encode_document
 from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.retry_loop import perform
+from themis._flows.calls import call_operation, decode_body, key_header, read_level, target_of, timeout_of
+from themis._flows.query_result import Plan, Rows
 from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped
 from themis._generated.operations import Operation
-from themis.calls import call_operation, decode_body, key_header, read_level, target_of, timeout_of
 from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError, TransportError
-from themis.query_result import Plan, Rows
 from themis.transport.message import Endpoint
 
 __all__ = [

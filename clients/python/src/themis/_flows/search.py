@@ -15,13 +15,13 @@ from themis._codec.json_codec import decode_document
 from themis._core.core import OPERATION
 from themis._core.flow import Flow
 from themis._core.retry_loop import perform
+from themis._flows.call_options import ReadSettings
+from themis._flows.calls import decode_body
+from themis._flows.document_queries import DocumentQueries, FieldPaths, Filter
+from themis._flows.query_result import QueryWarning, emit_warnings
 from themis._generated import models
 from themis._generated.models import SearchOperator, VectorMetric
-from themis.call_options import ReadSettings
-from themis.calls import decode_body
-from themis.document_queries import DocumentQueries, FieldPaths, Filter
 from themis.errors import CollectionNotFound, NamespaceNotFound
-from themis.query_result import QueryWarning, emit_warnings
 
 __all__ = ["FacetCount", "SearchHit", "SearchResult"]
 

@@ -15,10 +15,10 @@ from themis._codec.json_codec import encode_document
 from themis._codec.pydantic_models import changed_fields, is_model, partial_members
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
 from themis._core.core import Core
-from themis.documents import stored_fields
+from themis._flows.documents import stored_fields
+from themis._flows.model_patch import ModelPatch
+from themis._flows.query_result import Rows, emit_warnings
 from themis.errors import ConfigurationError
-from themis.model_patch import ModelPatch
-from themis.query_result import Rows, emit_warnings
 
 __all__ = ["UNTYPED_CODEC", "DocumentCodec"]
 

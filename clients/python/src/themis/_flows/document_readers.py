@@ -8,9 +8,9 @@ import msgspec
 
 from themis._core.core import Call, Core
 from themis._core.flow import Flow
+from themis._flows.queries import CursorReader, Sender, is_cursor_lost
 from themis._generated.models import QueryExtra, QueryResult
 from themis.errors import ThemisError
-from themis.queries import CursorReader, Sender, is_cursor_lost
 
 __all__ = ["DocumentReader", "ResumingReader"]
 

@@ -18,10 +18,10 @@ from themis._codec.filters import ELEMENTS
 from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
 from themis._core.options import check_name
+from themis._flows.arguments import encode_filter, namespace_of
+from themis._flows.calls import Value, call_operation, timeout_of
+from themis._flows.document_codec import DocumentCodec
 from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
-from themis.arguments import encode_filter, namespace_of
-from themis.calls import Value, call_operation, timeout_of
-from themis.document_codec import DocumentCodec
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
 from themis.hooks import logger
 from themis.urn import Urn

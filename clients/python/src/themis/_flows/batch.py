@@ -30,9 +30,7 @@ from themis._core.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_limiter import RetryLimiter
 from themis._core.retry_loop import perform
-from themis._generated.models import BatchItem, BatchResponse, ItemError
-from themis._generated.operations import Operation
-from themis.batch_items import (
+from themis._flows.batch_items import (
     Item,
     ItemEncoder,
     Outcome,
@@ -43,17 +41,19 @@ from themis.batch_items import (
     encode_items,
     put_item,
 )
-from themis.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis.calls import key_header, timeout_of, with_query
-from themis.documents import encode_for
-from themis.entities import WriteResult
+from themis._flows.batch_result import BatchFailure, BatchGetResult, BatchResult
+from themis._flows.calls import key_header, timeout_of, with_query
+from themis._flows.documents import encode_for
+from themis._flows.entities import WriteResult
+from themis._flows.keys import Address, CollectionKeys, EntityKey, address_resolver
+from themis._generated.models import BatchItem, BatchResponse, ItemError
+from themis._generated.operations import Operation
 from themis.errors import (
     ClientClosed,
     ThemisError,
     TimeoutError,
     TooLarge,
 )
-from themis.keys import Address, CollectionKeys, EntityKey, address_resolver
 from themis.placement import key_hash
 from themis.transport.message import Endpoint
 from themis.urn import parse_prefix

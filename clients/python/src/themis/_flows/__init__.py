@@ -1,0 +1,1 @@
+"""The operations, written once as flows for both clients, with their results and iterators."""
