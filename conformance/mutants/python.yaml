@@ -415,7 +415,7 @@
 
 - name: reads-not-validated
   about: "A commit leaves out the entities that the transaction only read."
-  file: themis/transaction_buffer.py
+  file: themis/_transactions/buffer.py
   find: "self._writes.items()] + checks"
   replace: "self._writes.items()]"
   cases:
@@ -423,7 +423,7 @@
 
 - name: statement-reads-not-validated
   about: "A commit leaves out what the transaction's queries have read."
-  file: themis/transaction_attempt.py
+  file: themis/_transactions/attempt.py
   find: "if self._buffer.statement_reads:"
   replace: "if False:"
   cases:
@@ -431,7 +431,7 @@
 
 - name: transaction-in-doubt-run-again
   about: "A transaction whose commit may have happened is run again."
-  file: themis/transaction_attempt.py
+  file: themis/_transactions/attempt.py
   find: "if getattr(error, \"outcome_unknown\", False):"
   replace: "if False:"
   cases:

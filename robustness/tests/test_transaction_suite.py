@@ -18,7 +18,7 @@ from robustness.tests.test_planted import Nothing
 from robustness.timeline import Timeline
 from themis import AsyncThemisClient
 from themis._flows.changes import ChangeReader
-from themis.transaction_buffer import TransactionBuffer
+from themis._transactions.buffer import TransactionBuffer
 
 pytestmark = pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning")
 

@@ -10,17 +10,10 @@ from typing import Any
 
 import pytest
 
-from themis import (
-    AsyncThemisClient,
-    ConfigurationError,
-    DatabaseTransaction,
-    QueryError,
-    ThemisClient,
-    TooLarge,
-    transaction_requests,
-)
+from themis import AsyncThemisClient, ConfigurationError, DatabaseTransaction, QueryError, ThemisClient, TooLarge
 from themis._core.flow import Flow
 from themis._generated.models import TransactionHandle
+from themis._transactions import requests as transaction_requests
 from themis_cli.shell import batch
 from themis_cli.shell.interactive import run_repl
 from themis_cli.shell.session import Session
@@ -64,7 +57,7 @@ def test_rows_of_several_pages_come_with_one_set_of_writes(db: ThemisClient) -> 
 
 
 def test_a_statement_that_passes_a_limit_adds_none_of_its_writes(db: ThemisClient, monkeypatch: Any) -> None:
-    monkeypatch.setattr("themis.transaction_buffer.WRITES_MAX", 3)
+    monkeypatch.setattr("themis._transactions.buffer.WRITES_MAX", 3)
     with db.transaction() as tx:
         tx.query(INSERT)
         with pytest.raises(TooLarge, match="4 writes"):
@@ -112,9 +105,9 @@ def test_a_reservation_is_renewed_while_the_function_runs(db: ThemisClient, monk
     async def work_async(tx: Any) -> None:
         await asyncio.to_thread(work, await tx.query(KEYS))
 
-    monkeypatch.setattr("themis.transaction_reruns._SLOW_S", 0)
-    monkeypatch.setattr("themis.transaction_reruns.reserve", reserve)
-    monkeypatch.setattr("themis.transaction_heartbeat.renew", renew)
+    monkeypatch.setattr("themis._transactions.reruns._SLOW_S", 0)
+    monkeypatch.setattr("themis._transactions.reruns.reserve", reserve)
+    monkeypatch.setattr("themis._transactions.heartbeat.renew", renew)
     if is_async:
         run_async(db, work_async)
     else:

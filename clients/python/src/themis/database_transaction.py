@@ -26,10 +26,10 @@ from themis._flows.keys import EntityKey, keys_in
 from themis._flows.page import Page
 from themis._flows.put_many import Documents
 from themis._flows.query_result import Rows
+from themis._transactions.attempt import Attempt, CollectionRef
+from themis._transactions.scheduler import CallScheduler
 from themis.document_collection import DocumentCollection
 from themis.errors import ConfigurationError
-from themis.transaction_attempt import Attempt, CollectionRef
-from themis.transaction_scheduler import CallScheduler
 
 __all__ = ["DatabaseTransaction", "TransactionDocumentCollection"]
 

@@ -7,12 +7,12 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from themis._generated.async_database_transaction import AsyncDatabaseTransaction
+from themis._transactions.attempt import Attempt
+from themis._transactions.buffer import CascadeTiming
+from themis._transactions.reruns import RerunPolicy
 from themis.database_transaction import DatabaseTransaction
 from themis.errors import ConfigurationError
 from themis.methods import AsyncMethods, Methods
-from themis.transaction_attempt import Attempt
-from themis.transaction_buffer import CascadeTiming
-from themis.transaction_reruns import RerunPolicy
 
 __all__ = ["AsyncTransactionStarter", "TransactionStarter"]
 

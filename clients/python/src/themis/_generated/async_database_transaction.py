@@ -31,10 +31,10 @@ from themis._flows.keys import EntityKey, keys_in
 from themis._flows.page import Page
 from themis._flows.put_many import Documents
 from themis._flows.query_result import Rows
+from themis._transactions.attempt import Attempt, CollectionRef
+from themis._transactions.scheduler import AsyncCallScheduler
 from themis._generated.async_document_collection import AsyncDocumentCollection
 from themis.errors import ConfigurationError
-from themis.transaction_attempt import Attempt, CollectionRef
-from themis.transaction_scheduler import AsyncCallScheduler
 
 __all__ = ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"]
 

@@ -10,12 +10,12 @@ from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
 from themis._core.options import check_timeout
 from themis._generated.models import TransactionHandle
+from themis._transactions.attempt import Attempt
+from themis._transactions.buffer import CascadeTiming
+from themis._transactions.heartbeat import ReservationHeartbeat
+from themis._transactions.requests import reserve
 from themis.errors import ApiError, ConfigurationError, TransactionConflict
 from themis.retry import RetryPolicy
-from themis.transaction_attempt import Attempt
-from themis.transaction_buffer import CascadeTiming
-from themis.transaction_heartbeat import ReservationHeartbeat
-from themis.transaction_requests import reserve
 
 __all__ = ["RerunPolicy"]
 

@@ -10,8 +10,8 @@ from functools import wraps
 from typing import Any, TypeVar, cast
 
 from themis._core.flow import AsyncRunner, Flow, Runner
+from themis._transactions.attempt import STILL_RUNNING, Attempt
 from themis.errors import ConfigurationError
-from themis.transaction_attempt import STILL_RUNNING, Attempt
 
 __all__ = ["AsyncCallScheduler", "CallScheduler"]
 

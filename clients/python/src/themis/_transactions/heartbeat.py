@@ -10,8 +10,8 @@ from contextlib import contextmanager, suppress
 from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
 from themis._generated.models import TransactionHandle
+from themis._transactions.requests import renew
 from themis.errors import ClientClosed
-from themis.transaction_requests import renew
 
 __all__ = ["ReservationHeartbeat"]
 

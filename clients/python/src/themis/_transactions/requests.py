@@ -14,10 +14,10 @@ from themis._core.retry_loop import perform
 from themis._flows import queries
 from themis._flows.calls import decode_body
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
+from themis._transactions.buffer import StatementWrite, TransactionBuffer
 from themis.errors import ApiError, ThemisError
 from themis.hooks import logger
 from themis.placement import key_hash
-from themis.transaction_buffer import StatementWrite, TransactionBuffer
 
 __all__ = ["open_snapshot", "release", "renew", "reserve", "run_statement"]
 

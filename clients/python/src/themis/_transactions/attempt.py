@@ -20,7 +20,6 @@ from weakref import ref
 
 import msgspec
 
-from themis import transaction_requests
 from themis._codec.json_codec import Document, decode_document, encode_document
 from themis._codec.pydantic_models import is_model
 from themis._core.core import OPERATION, Call, Core
@@ -39,6 +38,8 @@ from themis._flows.model_patch import ModelPatch
 from themis._flows.named_errors import duplicate_key, local_error, with_name
 from themis._flows.primary_keys import find_schema, generate_key, primary_key_of
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
+from themis._transactions import requests as transaction_requests
+from themis._transactions.buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.errors import (
     ApiError,
     ConfigurationError,
@@ -48,7 +49,6 @@ from themis.errors import (
     TransactionEnded,
 )
 from themis.placement import key_hash
-from themis.transaction_buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
 from themis.urn import Urn
 
 __all__ = ["STILL_RUNNING", "Attempt", "CollectionRef"]

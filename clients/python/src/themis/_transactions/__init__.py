@@ -1,0 +1,1 @@
+"""One attempt at a transaction, its buffer, and the policy that runs it again."""
