@@ -21,15 +21,15 @@ _IO_CALL: Final = re.compile(
 )
 _METHOD: Final = re.compile(r"^    def (\w+)\(.*?(?=^    def |^class |\Z)", re.MULTILINE | re.DOTALL)
 _REWRITES: Final = (
-    (rf"from themis\.({'|'.join(FACADE)}) ", r"from themis._generated.async_\1 "),
-    (r"from themis\.(\w+_methods) ", r"from themis._generated.async_\1 "),
+    (rf"from themis\._api\.({'|'.join(FACADE)}) ", r"from themis._api._generated.async_\1 "),
+    (r"from themis\._api\.(\w+_methods) ", r"from themis._api._generated.async_\1 "),
     (r"sync_driver import SyncDriver", "async_driver import SyncDriver"),
     (r"\bSyncDriver\b", "AsyncDriver"),
     (r"CoalescingSocket", "CoalescingStream"),
     (r"handle_request", "handle_async_request"),
     (r"pool_size: int = 32", "pool_size: int = 64"),
     (r"all threads of a process", "all tasks of an event loop"),
-    (r"from themis\._generated\.methods ", "from themis._generated.async_methods "),
+    (r"from themis\._api\._generated\.methods ", "from themis._api._generated.async_methods "),
     (r"`connect`", "`connect_async`"),
     (r"\b(items_of|put_all)\b", r"async_\1"),
     (r"for item in async_", "async for item in async_"),

@@ -290,7 +290,7 @@ _IMPORTS: Final = {
     "themis._codec.arrays": ("Array", "as_builtin"),
     "themis._flows.calls": ("call_operation", "fetch_all_pages"),
     "themis._flows.keys": ("as_urn",),
-    "themis.methods": ("Methods",),
+    "themis._api.methods": ("Methods",),
     "themis._core.options": ("Consistency", "IdempotencyKey", "check_choice", "check_name", "check_text"),
     "themis._flows.points": ("resolve_collection_arguments", "decode_series"),
     "themis._flows.provisioning": ("or_existing", "until_converted", "until_ready"),

@@ -60,7 +60,7 @@ _DOOR: Final = docstring(
     "models: the bodies. operations: the table of operations. errors: the error codes. Import the modules, not this "
     "package; it knows nothing, so that importing one of them costs no more than that one.",
 )
-_CONFORMANCE_DOOR: Final = docstring("Generated from spec/ by `python -m tools.codegen`: do not edit.")
+_PLAIN_DOOR: Final = docstring("Generated from spec/ by `python -m tools.codegen`: do not edit.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +92,7 @@ def generate(spec: Spec) -> dict[str, str]:
     for name, path in SHARED.items():
         text = copy_for_server((ROOT / _PYTHON_SDK / f"{path}.py").read_text(encoding="utf-8"), name)
         files[f"server/src/themis_server/_generated/{name}.py"] = format_python(text, f"{name}.py")
-    files[f"{_CONFORMANCE}/__init__.py"] = format_python(_CONFORMANCE_DOOR, "__init__.py")
+    files[f"{_CONFORMANCE}/__init__.py"] = format_python(_PLAIN_DOOR, "__init__.py")
     files[f"{_CONFORMANCE}/requests.py"] = emit_requests(api)
     files["server/src/themis_server/_generated/openapi.json"] = (
         json.dumps(spec.document, ensure_ascii=False, separators=(",", ":")) + "\n"
@@ -113,13 +113,15 @@ def generate(spec: Spec) -> dict[str, str]:
 
 
 def _python_methods(api: Api) -> dict[str, str]:
-    folder = f"{_PYTHON_SDK}/_generated"
+    source = ROOT / _PYTHON_SDK / "_api"
+    folder = f"{_PYTHON_SDK}/_api/_generated"
     methods = emit_methods(api)
     files = {f"{folder}/methods.py": methods, f"{folder}/async_methods.py": emit_twin(methods, "async_methods.py")}
+    files[f"{folder}/__init__.py"] = format_python(_PLAIN_DOOR, "__init__.py")
     for name in FACADE:
-        text = (ROOT / _PYTHON_SDK / f"{name}.py").read_text(encoding="utf-8")
+        text = (source / f"{name}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{name}.py"] = emit_facade_twin(text, f"async_{name}.py")
     for group in _PYTHON_GROUPS:
-        text = (ROOT / _PYTHON_SDK / f"{group}.py").read_text(encoding="utf-8")
+        text = (source / f"{group}.py").read_text(encoding="utf-8")
         files[f"{folder}/async_{group}.py"] = emit_twin(text, f"async_{group}.py")
     return files

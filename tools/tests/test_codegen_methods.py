@@ -136,7 +136,7 @@ SYNC = '''"""What `ThemisClient` does with walls.
 More of it.
 """
 
-from themis.methods import Methods
+from themis._api.methods import Methods
 
 __all__ = ["WallMethods"]
 

@@ -17,10 +17,10 @@ from pydantic import BaseModel, Field, PlainSerializer, create_model, field_seri
 
 import themis
 from themis import ConfigurationError, EncodingError
+from themis._api.target import url_options
 from themis._codec.json_codec import decode_document, encode_document
 from themis._flows.bulk_writes import items_of
 from themis._flows.document_codec import DocumentCodec
-from themis.target import url_options
 from themis.testing import FakeTransport, json_response
 
 pytestmark = pytest.mark.medium

@@ -122,7 +122,7 @@ def test_no_import_cycle_runs_through_the_errors() -> None:
     """Unlike the import contracts, this counts imports for type checking."""
     graph = grimp.build_graph("themis", cache_dir=None)
     importers = graph.find_downstream_modules("themis.errors")
-    assert "themis.client" in importers
+    assert "themis._api.client" in importers
     assert not importers & graph.find_upstream_modules("themis.errors")
 
 

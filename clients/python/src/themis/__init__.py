@@ -19,6 +19,23 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from themis._api._generated.async_admin import AsyncAdmin as AsyncAdmin
+    from themis._api._generated.async_client import AsyncThemisClient as AsyncThemisClient
+    from themis._api._generated.async_database import AsyncDatabase as AsyncDatabase
+    from themis._api._generated.async_database_transaction import AsyncDatabaseTransaction as AsyncDatabaseTransaction
+    from themis._api._generated.async_database_transaction import (
+        AsyncTransactionDocumentCollection as AsyncTransactionDocumentCollection,
+    )
+    from themis._api._generated.async_document_collection import AsyncDocumentCollection as AsyncDocumentCollection
+    from themis._api.admin import Admin as Admin
+    from themis._api.client import ThemisClient as ThemisClient
+    from themis._api.connection import ConnectOptions as ConnectOptions
+    from themis._api.connection import connect as connect
+    from themis._api.connection import connect_async as connect_async
+    from themis._api.database import Database as Database
+    from themis._api.database_transaction import DatabaseTransaction as DatabaseTransaction
+    from themis._api.database_transaction import TransactionDocumentCollection as TransactionDocumentCollection
+    from themis._api.document_collection import DocumentCollection as DocumentCollection
     from themis._codec.json_codec import read_as as read_as
     from themis._flows.batch_result import BatchFailure as BatchFailure
     from themis._flows.batch_result import BatchGetResult as BatchGetResult
@@ -57,14 +74,6 @@ if TYPE_CHECKING:
     from themis._flows.search import SearchHit as SearchHit
     from themis._flows.search import SearchResult as SearchResult
     from themis._flows.search import SearchSettings as SearchSettings
-    from themis._generated.async_admin import AsyncAdmin as AsyncAdmin
-    from themis._generated.async_client import AsyncThemisClient as AsyncThemisClient
-    from themis._generated.async_database import AsyncDatabase as AsyncDatabase
-    from themis._generated.async_database_transaction import AsyncDatabaseTransaction as AsyncDatabaseTransaction
-    from themis._generated.async_database_transaction import (
-        AsyncTransactionDocumentCollection as AsyncTransactionDocumentCollection,
-    )
-    from themis._generated.async_document_collection import AsyncDocumentCollection as AsyncDocumentCollection
     from themis._generated.errors import ErrorCode as ErrorCode
     from themis._generated.models import AdminMetrics as AdminMetrics
     from themis._generated.models import AdminTopology as AdminTopology
@@ -104,15 +113,6 @@ if TYPE_CHECKING:
     from themis._generated.models import Topology as Topology
     from themis._generated.models import UnreachableNode as UnreachableNode
     from themis._generated.models import VersionInfo as VersionInfo
-    from themis.admin import Admin as Admin
-    from themis.client import ThemisClient as ThemisClient
-    from themis.connection import ConnectOptions as ConnectOptions
-    from themis.connection import connect as connect
-    from themis.connection import connect_async as connect_async
-    from themis.database import Database as Database
-    from themis.database_transaction import DatabaseTransaction as DatabaseTransaction
-    from themis.database_transaction import TransactionDocumentCollection as TransactionDocumentCollection
-    from themis.document_collection import DocumentCollection as DocumentCollection
     from themis.errors import AlreadyExists as AlreadyExists
     from themis.errors import ApiError as ApiError
     from themis.errors import BadRequest as BadRequest
@@ -316,11 +316,11 @@ __all__ = [
 __version__ = "0.8.0"
 
 _MODULES = {
-    "admin": ["Admin"],
-    "_generated.async_admin": ["AsyncAdmin"],
-    "_generated.async_database": ["AsyncDatabase"],
-    "_generated.async_database_transaction": ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"],
-    "_generated.async_document_collection": ["AsyncDocumentCollection"],
+    "_api.admin": ["Admin"],
+    "_api._generated.async_admin": ["AsyncAdmin"],
+    "_api._generated.async_database": ["AsyncDatabase"],
+    "_api._generated.async_database_transaction": ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"],
+    "_api._generated.async_document_collection": ["AsyncDocumentCollection"],
     "_generated.errors": ["ErrorCode"],
     "_generated.models": [
         "AdminMetrics", "AdminTopology", "ClusterNode", "ClusterNodeDetail", "ClusterNodeList", "ClusterShard",
@@ -331,19 +331,19 @@ _MODULES = {
         "QueryLanguage", "QueryList", "QueryStats", "QueryStopped", "ReplicaStatus", "ReplicasSet", "ShardChanged",
         "Topology", "UnreachableNode", "VersionInfo",
     ],
-    "_generated.async_client": ["AsyncThemisClient"],
+    "_api._generated.async_client": ["AsyncThemisClient"],
     "_flows.batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
     "_flows.changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
-    "client": ["ThemisClient"],
+    "_api.client": ["ThemisClient"],
     "_flows.cluster": ["NodeHealth"],
     "_flows.call_options": [
         "DocumentMatch", "DocumentPath", "PendingWrite", "WriteReceipt", "FeedSettings", "IndexSettings",
         "PathSettings", "PointSettings", "QuerySettings", "ReadSettings", "TraversalSettings", "VectorSettings",
     ],
-    "connection": ["ConnectOptions", "connect", "connect_async"],
-    "database": ["Database"],
-    "database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],
-    "document_collection": ["DocumentCollection"],
+    "_api.connection": ["ConnectOptions", "connect", "connect_async"],
+    "_api.database": ["Database"],
+    "_api.database_transaction": ["DatabaseTransaction", "TransactionDocumentCollection"],
+    "_api.document_collection": ["DocumentCollection"],
     "_flows.document_queries": ["UpdateOperators"],
     "_flows.entities": ["NOT_MODIFIED", "Entity", "WriteResult"],
     "errors": [

@@ -12,7 +12,7 @@ from random import Random
 from typing import Any, NamedTuple, Protocol
 
 from themis import DuplicateKey, ForeignKeyViolation, SchemaViolation, UniqueViolation
-from themis.database import Database
+from themis._api.database import Database
 
 OPERATORS = {"==": "$eq", "!=": "$ne", "<": "$lt", "<=": "$lte", ">": "$gt", ">=": "$gte"}
 TABLES = ("scanned", "indexed")

@@ -13,8 +13,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Final, Self
 
+from themis._api.local_server import find_program
 from themis.errors import ConfigurationError
-from themis.local_server import find_program
 
 __all__ = ["LocalNode"]
 

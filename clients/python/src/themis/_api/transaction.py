@@ -6,13 +6,13 @@ import inspect
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
-from themis._generated.async_database_transaction import AsyncDatabaseTransaction
+from themis._api._generated.async_database_transaction import AsyncDatabaseTransaction
+from themis._api.database_transaction import DatabaseTransaction
+from themis._api.methods import AsyncMethods, Methods
 from themis._transactions.attempt import Attempt
 from themis._transactions.buffer import CascadeTiming
 from themis._transactions.reruns import RerunPolicy
-from themis.database_transaction import DatabaseTransaction
 from themis.errors import ConfigurationError
-from themis.methods import AsyncMethods, Methods
 
 __all__ = ["AsyncTransactionStarter", "TransactionStarter"]
 

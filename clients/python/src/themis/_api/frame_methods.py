@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from themis._api.methods import Methods
 from themis._flows.frame_queries import query_frame
 from themis._flows.queries import merge_params
-from themis.methods import Methods
 
 if TYPE_CHECKING:
     import pandas

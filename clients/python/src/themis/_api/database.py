@@ -1,19 +1,17 @@
-"""What `connect_async` returns.
-
-Generated from its sync twin by `python -m tools.codegen`: do not edit.
-"""
-# ruff: noqa: E501, I001
+"""What `connect` returns."""
 
 # pyright: reportPrivateUsage=false
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Awaitable
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
+from themis._api.admin import Admin
+from themis._api.client import ThemisClient
+from themis._api.database_transaction import DatabaseTransaction
+from themis._api.document_collection import DocumentCollection
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import queries
@@ -22,31 +20,27 @@ from themis._flows.call_options import (
     QuerySettings,
     client_options,
 )
-from themis._flows.changes import AsyncChangeFeed, ChangeReader
+from themis._flows.changes import ChangeFeed, ChangeReader
 from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.frame_queries import query_frame
 from themis._flows.query_result import Plan, Rows
-from themis._flows.row_stream import AsyncRowStream
-from themis._generated.async_admin import AsyncAdmin
-from themis._generated.async_client import AsyncThemisClient
-from themis._generated.async_database_transaction import AsyncDatabaseTransaction
-from themis._generated.async_document_collection import AsyncDocumentCollection
+from themis._flows.row_stream import RowStream
 
 if TYPE_CHECKING:
     import pandas
     import polars
     import pyarrow
 
-__all__ = ["AsyncDatabase"]
+__all__ = ["Database"]
 
 _T = TypeVar("_T")
 
 
-class AsyncDatabase:
+class Database:
     """One namespace of a cluster, and the connections to its nodes. Calls raise the errors of `themis.errors`."""
 
     def __init__(
-        self, client: AsyncThemisClient, detach: Callable[[], object] | None = None, *, is_view: bool = False
+        self, client: ThemisClient, detach: Callable[[], object] | None = None, *, is_view: bool = False
     ) -> None:
         self._is_view = is_view
         self._client = client
@@ -59,22 +53,22 @@ class AsyncDatabase:
         return self._client.namespace
 
     @cached_property
-    def admin(self) -> AsyncAdmin:
+    def admin(self) -> Admin:
         """The administration of collections, schemas, users, jobs and the cluster."""
-        return AsyncAdmin(self._client)
+        return Admin(self._client)
 
     @property
-    def client(self) -> AsyncThemisClient:
+    def client(self) -> ThemisClient:
         """The client underneath, on the same connections: for URNs, and batches with conditions."""
         return self._client
 
     @overload
-    def collection(self, name: str, type: None = None) -> AsyncDocumentCollection: ...
+    def collection(self, name: str, type: None = None) -> DocumentCollection: ...
 
     @overload
-    def collection(self, name: str, type: type[_T]) -> AsyncDocumentCollection[_T]: ...
+    def collection(self, name: str, type: type[_T]) -> DocumentCollection[_T]: ...
 
-    def collection(self, name: str, type: type[Any] | None = None) -> AsyncDocumentCollection[Any]:
+    def collection(self, name: str, type: type[Any] | None = None) -> DocumentCollection[Any]:
         """Return a handle to a collection. No request is sent.
 
         Args:
@@ -82,19 +76,19 @@ class AsyncDatabase:
             type: The dataclass, pydantic model, `msgspec.Struct` or TypedDict of its documents. Its aliases and
                 serializers also apply to filters and updates, where a field that it lacks is an error.
         """
-        return AsyncDocumentCollection(self._client, name, type)
+        return DocumentCollection(self._client, name, type)
 
     @overload
-    async def query(
+    def query(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
     ) -> Rows: ...
 
     @overload
-    async def query(
+    def query(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
-    async def query(
+    def query(
         self,
         text: str,
         params: Mapping[str, Any] | None = None,
@@ -115,18 +109,18 @@ class AsyncDatabase:
             QueryConflict: A write hit an existing key or a concurrent change.
         """
         codec = DocumentCodec(type)
-        rows = await self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))
+        rows = self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))
         return codec.decode_rows(rows)
 
     @overload
     def stream(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
-    ) -> AsyncRowStream: ...
+    ) -> RowStream: ...
 
     @overload
     def stream(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
-    ) -> AsyncRowStream[_T]: ...
+    ) -> RowStream[_T]: ...
 
     def stream(
         self,
@@ -135,23 +129,23 @@ class AsyncDatabase:
         *,
         type: type[Any] | None = None,
         **options: Unpack[QuerySettings],
-    ) -> AsyncRowStream:
+    ) -> RowStream:
         """Like `query`, but fetch the rows as they are taken. `timeout` applies to each response."""
         codec = DocumentCodec(type)
         core = codec.reading(self._core_for(options))
-        return AsyncRowStream(core, self._run, queries.CursorReader(core, text, dict(params or {})), codec.decode_row)
+        return RowStream(core, self._run, queries.CursorReader(core, text, dict(params or {})), codec.decode_row)
 
     @overload
-    async def run_script(
+    def run_script(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
     ) -> Rows: ...
 
     @overload
-    async def run_script(
+    def run_script(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
-    async def run_script(
+    def run_script(
         self,
         text: str,
         params: Mapping[str, Any] | None = None,
@@ -161,39 +155,37 @@ class AsyncDatabase:
     ) -> Rows:
         """Run AQL statements, separated by semicolons, as one transaction. Returns the rows of the last one."""
         codec = DocumentCodec(type)
-        rows = await self._run(queries.run_script(codec.reading(self._core_for(options)), text, params or {}))
+        rows = self._run(queries.run_script(codec.reading(self._core_for(options)), text, params or {}))
         return codec.decode_rows(rows)
 
-    async def explain(
-        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
-    ) -> Plan:
+    def explain(self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]) -> Plan:
         """Return a query's execution plan. With `profile=True` the query is run, and each step is measured."""
-        return await self._run(queries.explain(self._core_for(options), text, params or {}))
+        return self._run(queries.explain(self._core_for(options), text, params or {}))
 
-    async def query_arrow(
+    def query_arrow(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pyarrow.Table:
         """Run an AQL query, and return an Arrow table with a column for each attribute."""
-        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
         return columns.table()
 
-    async def query_pandas(
+    def query_pandas(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pandas.DataFrame:
         """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
-        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
         return columns.to_pandas()
 
-    async def query_polars(
+    def query_polars(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> polars.DataFrame:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
-        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
+        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
 
-    async def transaction(
+    def transaction(
         self,
-        function: Callable[[AsyncDatabaseTransaction], Awaitable[_T]],
+        function: Callable[[DatabaseTransaction], _T],
         *,
         read_only: bool = False,
         max_attempts: int | None = None,
@@ -213,19 +205,17 @@ class AsyncDatabase:
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        return await self._client.run_transaction(
+        return self._client.run_transaction(
             function, read_only=read_only, max_attempts=max_attempts, max_elapsed=max_elapsed
         )
 
-    async def next_value(
-        self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
-    ) -> int:
+    def next_value(self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> int:
         """Return the next number of a sequence, which starts at 1. No number is returned twice."""
-        return await self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
+        return self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
 
-    def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> AsyncChangeFeed:
+    def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> ChangeFeed:
         """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
-        return AsyncChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
+        return ChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
 
     def with_options(
         self,
@@ -234,12 +224,12 @@ class AsyncDatabase:
         timeout: float | None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
-    ) -> AsyncDatabase:
+    ) -> Database:
         """Return a view with other options, on the same connections and session. Closing it does nothing."""
         client = self._client.with_options(
             namespace=namespace, timeout=timeout, consistency=consistency, max_lag_ms=max_lag_ms
         )
-        return AsyncDatabase(client, is_view=True)
+        return Database(client, is_view=True)
 
     @property
     def session_token(self) -> str:
@@ -250,24 +240,24 @@ class AsyncDatabase:
         """Make replica reads also reflect what the owner of a `session_token` has seen."""
         self._client.merge_session(token)
 
-    async def close(self) -> None:
+    def close(self) -> None:
         """Close the connections, also for all views. The last user of a directory stops its node."""
         if self._is_view:
             return
         try:
-            await self._client.aclose()
+            self._client.close()
         finally:
             if self._detach is not None:
-                await asyncio.to_thread(self._detach)
+                self._detach()
 
     def _core_for(self, options: QuerySettings) -> Core:
         return (self._client.with_options(**client_options(options)) if options else self._client)._core
 
-    async def __aenter__(self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self.close()
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
     def __repr__(self) -> str:
-        return f"<AsyncDatabase {', '.join(self._client.endpoints)} namespace={self.namespace!r}>"
+        return f"<Database {', '.join(self._client.endpoints)} namespace={self.namespace!r}>"

@@ -1,19 +1,22 @@
-"""The hand-written time-series methods of `ThemisClient`."""
+"""The hand-written time-series methods of `AsyncThemisClient`.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
 
 from __future__ import annotations
 
+from themis._api.methods import AsyncMethods
 from themis._flows import points as flows
 from themis._flows.points import Points, Tags
 from themis._generated.models import TimeUnit
-from themis.methods import Methods
 
-__all__ = ["PointsMethods"]
+__all__ = ["AsyncPointsMethods"]
 
 
-class PointsMethods(Methods):
+class AsyncPointsMethods(AsyncMethods):
     """Appending points."""
 
-    def append_points(
+    async def append_points(
         self,
         *given: str | Points,
         collection: str | None = None,
@@ -49,4 +52,4 @@ class PointsMethods(Methods):
         """
         names, points = flows.split_arguments(given, points)
         namespace, collection = flows.resolve_collection_arguments(names, namespace, collection)
-        return self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))
+        return await self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))

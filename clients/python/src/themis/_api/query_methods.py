@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from themis._api.methods import Methods
 from themis._flows import queries
 from themis._flows.query_result import Plan, Rows, emit_warnings
-from themis.methods import Methods
 
 __all__ = ["QueryMethods"]
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from themis._api.methods import AsyncMethods
 from themis._flows.frame_queries import query_frame
 from themis._flows.queries import merge_params
-from themis.methods import AsyncMethods
 
 if TYPE_CHECKING:
     import pandas

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any, Literal, TypeVar, overload
 
+from themis._api.methods import AsyncMethods
 from themis._codec.json_codec import Document
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import entities, patches
@@ -14,7 +15,6 @@ from themis._flows.arguments import namespace_of, read_options
 from themis._flows.entities import Entity, IfMatch, NotModified, VersionMatch, WriteResult
 from themis._flows.keys import EntityKey, keys_in
 from themis._generated.models import Model
-from themis.methods import AsyncMethods
 from themis.urn import Urn
 
 __all__ = ["AsyncEntityMethods"]

@@ -148,7 +148,7 @@ from collections.abc import Sequence
 from typing import Any, Literal, cast
 from themis._codec.arrays import Array, as_builtin
 from themis._flows.calls import call_operation, fetch_all_pages
-from themis.methods import Methods
+from themis._api.methods import Methods
 from themis._core.options import Consistency, IdempotencyKey, check_choice, check_name, check_text
 from themis._flows.points import resolve_collection_arguments, decode_series
 from themis._flows.provisioning import or_existing, until_converted, until_ready

@@ -1,12 +1,10 @@
-"""The batch methods of `AsyncThemisClient`.
-
-Generated from its sync twin by `python -m tools.codegen`: do not edit.
-"""
+"""The batch methods of `ThemisClient`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from themis._api.methods import Methods
 from themis._codec.json_codec import Document
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import batch
@@ -16,16 +14,15 @@ from themis._flows.batch_result import BatchGetResult, BatchResult
 from themis._flows.entities import WriteResult
 from themis._flows.keys import EntityKey, keys_in
 from themis._generated.models import Model
-from themis.methods import AsyncMethods
 from themis.urn import Urn
 
-__all__ = ["AsyncBatchMethods"]
+__all__ = ["BatchMethods"]
 
 
-class AsyncBatchMethods(AsyncMethods):
+class BatchMethods(Methods):
     """Reading and writing many entities with few requests."""
 
-    async def batch_get(
+    def batch_get(
         self,
         model: Model,
         collection: str,
@@ -39,9 +36,9 @@ class AsyncBatchMethods(AsyncMethods):
         """Read many entities of a collection. Returns their documents in input order, with None for missing ones."""
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
         read = read_options(self._core, consistency, max_lag_ms)
-        return await self._run(batch.batch_get(self._core, keys, keys_of(uuids), read, timeout))
+        return self._run(batch.batch_get(self._core, keys, keys_of(uuids), read, timeout))
 
-    async def batch_get_by_urn(
+    def batch_get_by_urn(
         self,
         urns: Iterable[Urn | str],
         *,
@@ -51,9 +48,9 @@ class AsyncBatchMethods(AsyncMethods):
     ) -> BatchGetResult:
         """`batch_get`, by URN or id, from any collections."""
         read = read_options(self._core, consistency, max_lag_ms)
-        return await self._run(batch.batch_get(self._core, None, keys_of(urns), read, timeout))
+        return self._run(batch.batch_get(self._core, None, keys_of(urns), read, timeout))
 
-    async def batch_put(
+    def batch_put(
         self,
         model: Model,
         collection: str,
@@ -70,11 +67,11 @@ class AsyncBatchMethods(AsyncMethods):
         faster in a cluster, and constraints see them in any order. It has no effect with an `idempotency_key`.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return await self._run(
+        return self._run(
             batch.batch_put(self._core, keys, put_entries(items), idempotency_key, timeout, ordered=ordered)
         )
 
-    async def batch_put_by_urn(
+    def batch_put_by_urn(
         self,
         items: Mapping[Urn, Document]
         | Mapping[str, Document]
@@ -84,9 +81,9 @@ class AsyncBatchMethods(AsyncMethods):
         timeout: float | None = None,
     ) -> BatchResult[WriteResult]:
         """`batch_put`, by URN or id, into any collections."""
-        return await self._run(batch.batch_put(self._core, None, put_entries(items), idempotency_key, timeout))
+        return self._run(batch.batch_put(self._core, None, put_entries(items), idempotency_key, timeout))
 
-    async def batch_delete(
+    def batch_delete(
         self,
         model: Model,
         collection: str,
@@ -98,9 +95,9 @@ class AsyncBatchMethods(AsyncMethods):
     ) -> BatchResult[WriteResult]:
         """Delete many entities of a collection: keys, or (key, if_match) tuples."""
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return await self._run(batch.batch_delete(self._core, keys, delete_entries(uuids), idempotency_key, timeout))
+        return self._run(batch.batch_delete(self._core, keys, delete_entries(uuids), idempotency_key, timeout))
 
-    async def batch_delete_by_urn(
+    def batch_delete_by_urn(
         self,
         urns: Iterable[Urn | str | tuple[Urn | str, int | str | None]],
         *,
@@ -108,4 +105,4 @@ class AsyncBatchMethods(AsyncMethods):
         timeout: float | None = None,
     ) -> BatchResult[WriteResult]:
         """`batch_delete`, by URN or id, from any collections."""
-        return await self._run(batch.batch_delete(self._core, None, delete_entries(urns), idempotency_key, timeout))
+        return self._run(batch.batch_delete(self._core, None, delete_entries(urns), idempotency_key, timeout))

@@ -1,18 +1,24 @@
-"""A transaction, and its handle to a collection."""
+"""A transaction, and its handle to a collection.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
 
 # pyright: reportPrivateUsage=false
 
 from __future__ import annotations
 
+from collections.abc import AsyncIterable
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Generic, NoReturn, Self, TypeVar, Unpack, overload
 
+from themis._api._generated.async_document_collection import AsyncDocumentCollection
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
-from themis._core.flow import Flow, Runner
+from themis._core.flow import Flow, AsyncRunner
 from themis._flows import queries
-from themis._flows.bulk_writes import items_of
+from themis._flows.bulk_writes import async_items_of
 from themis._flows.call_options import (
     UNCONDITIONAL,
     Condition,
@@ -27,37 +33,36 @@ from themis._flows.page import Page
 from themis._flows.put_many import Documents
 from themis._flows.query_result import Rows
 from themis._transactions.attempt import Attempt, CollectionRef
-from themis._transactions.scheduler import CallScheduler
-from themis.document_collection import DocumentCollection
+from themis._transactions.scheduler import AsyncCallScheduler
 from themis.errors import ConfigurationError
 
-__all__ = ["DatabaseTransaction", "TransactionDocumentCollection"]
+__all__ = ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"]
 
 _T = TypeVar("_T")
 _WRITES = ("insert", "put", "put_many", "patch", "update", "delete", "delete_many", "update_where", "delete_where")
 
 
-class DatabaseTransaction:
+class AsyncDatabaseTransaction:
     """A serializable transaction. It reads its own writes, which take effect together at the commit or not at all."""
 
-    def __init__(self, run: Runner, attempt: Attempt) -> None:
+    def __init__(self, run: AsyncRunner, attempt: Attempt) -> None:
         self._run = run
         self._attempt = attempt
-        self._scheduler = CallScheduler(run, attempt)
+        self._scheduler = AsyncCallScheduler(run, attempt)
         self._scheduler.track_methods(self, ("query", "commit", "rollback"))
 
     @overload
-    def collection(self, name: DocumentCollection[_T]) -> TransactionDocumentCollection[_T]: ...
+    def collection(self, name: AsyncDocumentCollection[_T]) -> AsyncTransactionDocumentCollection[_T]: ...
 
     @overload
-    def collection(self, name: str, type: None = None) -> TransactionDocumentCollection: ...
+    def collection(self, name: str, type: None = None) -> AsyncTransactionDocumentCollection: ...
 
     @overload
-    def collection(self, name: str, type: type[_T]) -> TransactionDocumentCollection[_T]: ...
+    def collection(self, name: str, type: type[_T]) -> AsyncTransactionDocumentCollection[_T]: ...
 
     def collection(
-        self, name: str | DocumentCollection[Any], type: type[Any] | None = None
-    ) -> TransactionDocumentCollection[Any]:
+        self, name: str | AsyncDocumentCollection[Any], type: type[Any] | None = None
+    ) -> AsyncTransactionDocumentCollection[Any]:
         """Return a collection within this transaction: by name, or with the name, namespace and type of a handle."""
         core = self._attempt.core
         if not isinstance(name, str):
@@ -66,22 +71,22 @@ class DatabaseTransaction:
             core, type, name = name._core, type or name._codec.kind, name.name
         keys_in("document", core.options.namespace, name)  # validates the name
         collection = CollectionRef(core.options.model, core.options.namespace, name)
-        return TransactionDocumentCollection(self._scheduler, self._attempt, collection, DocumentCodec(type, name))
+        return AsyncTransactionDocumentCollection(self._scheduler, self._attempt, collection, DocumentCodec(type, name))
 
     @overload
-    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None) -> Rows: ...
+    async def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None) -> Rows: ...
 
     @overload
-    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T]) -> Rows[_T]: ...
+    async def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T]) -> Rows[_T]: ...
 
-    def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[Any] | None = None) -> Rows:
+    async def query(self, text: str, params: Mapping[str, Any] | None = None, *, type: type[Any] | None = None) -> Rows:
         """Run an AQL statement in this transaction, and return its rows. One that fails writes nothing."""
         codec = DocumentCodec(type)
         flow = self._attempt.statement(lambda core, send: queries.query(codec.reading(core), text, params or {}, send))
-        rows = self._scheduler.run(flow, is_statement=True)
+        rows = await self._scheduler.run(flow, is_statement=True)
         return codec.decode_rows(rows)
 
-    def commit(self) -> None:
+    async def commit(self) -> None:
         """Apply the writes of a transaction from `client.transaction()`, and end it.
 
         Raises:
@@ -89,44 +94,44 @@ class DatabaseTransaction:
         """
         self._reject_if_managed("commit", "return from it")
         self._attempt.check_open()
-        self._end(commits=True)
+        await self._end(commits=True)
 
-    def rollback(self) -> None:
+    async def rollback(self) -> None:
         """Discard the writes of a transaction from `client.transaction()`, and end it, unless it has ended."""
         self._reject_if_managed("rollback", "raise an exception")
-        self._end(commits=False)
+        await self._end(commits=False)
 
     def _reject_if_managed(self, method: str, remedy: str) -> None:
         if self._attempt.is_managed:
             raise ConfigurationError(f"the function of a transaction cannot call {method}: {remedy} instead")
 
-    def _end(self, *, commits: bool) -> None:
+    async def _end(self, *, commits: bool) -> None:
         attempt = self._attempt
         if attempt.has_ended:
             return
         try:
             if commits:
-                self._scheduler.check_all_awaited()
+                await self._scheduler.check_all_awaited()
                 attempt.end()
-                self._run(attempt.commit())
+                await self._run(attempt.commit())
         finally:
             attempt.end()
             if attempt.holds_token and not attempt.is_managed:
-                self._run(attempt.release())
+                await self._run(attempt.release())
 
-    def __enter__(self) -> Self:
+    async def __aenter__(self) -> Self:
         self._attempt.enter()
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        self._end(commits=kind is None)
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        await self._end(commits=kind is None)
 
 
-class TransactionDocumentCollection(Generic[DocumentT]):
-    """A `DocumentCollection` within a transaction. A document gets its new `_rev` only at the commit."""
+class AsyncTransactionDocumentCollection(Generic[DocumentT]):
+    """A `AsyncDocumentCollection` within a transaction. A document gets its new `_rev` only at the commit."""
 
     def __init__(
-        self, scheduler: CallScheduler, attempt: Attempt, collection: CollectionRef, codec: DocumentCodec
+        self, scheduler: AsyncCallScheduler, attempt: Attempt, collection: CollectionRef, codec: DocumentCodec
     ) -> None:
         self._attempt = attempt
         self._collection = collection
@@ -139,46 +144,46 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         """The collection's name."""
         return self._collection.name
 
-    def get(self, key: EntityKey) -> DocumentT | None:
+    async def get(self, key: EntityKey) -> DocumentT | None:
         """Return a document, or None if there is none."""
         flow: Flow[Any] = self._attempt.get(self._collection, key, self._codec)
-        document: DocumentT | None = self._run(flow)
+        document: DocumentT | None = await self._run(flow)
         return document
 
-    def get_many(self, keys: Iterable[EntityKey]) -> list[DocumentT | None]:
+    async def get_many(self, keys: Iterable[EntityKey]) -> list[DocumentT | None]:
         """Return documents in the order of their keys, with None for missing ones."""
-        return self._run(self._attempt.batch_get(self._collection, key_list(keys, "find"), self._codec))
+        return await self._run(self._attempt.batch_get(self._collection, key_list(keys, "find"), self._codec))
 
-    def insert(self, document: Document) -> PendingWrite:
+    async def insert(self, document: Document) -> PendingWrite:
         """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
-        key = self._run(self._attempt.insert(self._collection, self._codec.encode(document)))
+        key = await self._run(self._attempt.insert(self._collection, self._codec.encode(document)))
         return PendingWrite(key)
 
-    def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+    async def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
         """Create or replace the document of this key, whatever its own `_key` says."""
         data = self._codec.encode_body(document)
-        written = self._run(self._attempt.put(self._collection, key, data, revision_of(if_match)))
+        written = await self._run(self._attempt.put(self._collection, key, data, revision_of(if_match)))
         return PendingWrite(written)
 
-    def put_many(self, documents: Documents) -> int:
+    async def put_many(self, documents: Documents | AsyncIterable[Any]) -> int:
         """Create or replace documents, and return their number."""
         count = 0
-        for item in items_of(documents):
+        async for item in async_items_of(documents):
             data = self._codec.encode_item(item)
             if isinstance(item, tuple):
-                self._run(self._attempt.put(self._collection, data[0], data[1], None))
+                await self._run(self._attempt.put(self._collection, data[0], data[1], None))
             else:
-                self._run(self._attempt.insert(self._collection, data, replaces=True))
+                await self._run(self._attempt.insert(self._collection, data, replaces=True))
             count += 1
         return count
 
-    def patch(self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+    async def patch(self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
         """Merge changes into a document. If there is none, EntityNotFound is raised at the latest by the commit."""
         data = self._codec.encode_patch(changes)
-        written = self._run(self._attempt.patch(self._collection, key, data, revision_of(if_match)))
+        written = await self._run(self._attempt.patch(self._collection, key, data, revision_of(if_match)))
         return PendingWrite(written)
 
-    def update(
+    async def update(
         self,
         key: EntityKey,
         *,
@@ -188,20 +193,20 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     ) -> DocumentT:
         """Apply `UpdateOperators`, and return the new document."""
         flow = self._attempt.update(self._collection, self._codec, key, operators, revision_of(if_match), upsert)
-        updated: DocumentT = self._run(flow, is_statement=True)
+        updated: DocumentT = await self._run(flow, is_statement=True)
         return updated
 
-    def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
+    async def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
         """Delete a document, and return whether it existed."""
-        count = self._run(self._attempt.delete_existing(self._collection, [key], revision_of(if_match)))
+        count = await self._run(self._attempt.delete_existing(self._collection, [key], revision_of(if_match)))
         return count == 1
 
-    def delete_many(self, keys: Iterable[EntityKey]) -> int:
+    async def delete_many(self, keys: Iterable[EntityKey]) -> int:
         """Delete documents by key, and return how many existed."""
-        return self._run(self._attempt.delete_existing(self._collection, key_list(keys, "delete_where"), None))
+        return await self._run(self._attempt.delete_existing(self._collection, key_list(keys, "delete_where"), None))
 
     @overload
-    def find(
+    async def find(
         self,
         filter: Filter | None = None,
         *,
@@ -213,7 +218,7 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     ) -> Page[DocumentT]: ...
 
     @overload
-    def find(
+    async def find(
         self,
         filter: Filter | None = None,
         *,
@@ -224,7 +229,7 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         fields: Projection,
     ) -> Page[dict[str, Any]]: ...
 
-    def find(
+    async def find(
         self,
         filter: Filter | None = None,
         *,
@@ -235,19 +240,19 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         fields: Projection | None = None,
     ) -> Page[Any]:
         """Return the documents that match a filter."""
-        return self._run_by_filter(lambda documents: documents.find(filter, sort, limit, fields, after, skip))
+        return await self._run_by_filter(lambda documents: documents.find(filter, sort, limit, fields, after, skip))
 
     @overload
-    def find_one(
+    async def find_one(
         self, filter: Filter | None = None, *, sort: SortOrder | None = None, skip: int = 0, fields: None = None
     ) -> DocumentT | None: ...
 
     @overload
-    def find_one(
+    async def find_one(
         self, filter: Filter | None = None, *, sort: SortOrder | None = None, skip: int = 0, fields: Projection
     ) -> dict[str, Any] | None: ...
 
-    def find_one(
+    async def find_one(
         self,
         filter: Filter | None = None,
         *,
@@ -256,27 +261,27 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         fields: Projection | None = None,
     ) -> Any:
         """Return the first document that `find` would, or None."""
-        return self._run_by_filter(lambda documents: documents.find_one(filter, sort, fields, skip))
+        return await self._run_by_filter(lambda documents: documents.find_one(filter, sort, fields, skip))
 
-    def count(self, filter: Filter | None = None) -> int:
+    async def count(self, filter: Filter | None = None) -> int:
         """Return the number of matching documents."""
-        return self._run_by_filter(lambda documents: documents.count(filter))
+        return await self._run_by_filter(lambda documents: documents.count(filter))
 
-    def search(self, query: str = "", **options: Any) -> None:
+    async def search(self, query: str = "", **options: Any) -> None:
         """Raise ConfigurationError: in a transaction, a search is a query."""
-        self._run_by_filter(_refuse_search)
+        await self._run_by_filter(_refuse_search)
 
-    def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
+    async def update_where(self, filter: Filter, **operators: Unpack[UpdateOperators]) -> int:
         """Update the documents that match a filter, and return their number."""
-        return self._run_by_filter(lambda documents: documents.update_where(filter, operators), writes=True)
+        return await self._run_by_filter(lambda documents: documents.update_where(filter, operators), writes=True)
 
-    def delete_where(self, filter: Filter) -> int:
+    async def delete_where(self, filter: Filter) -> int:
         """Delete the documents that match a filter, and return their number."""
-        return self._run_by_filter(lambda documents: documents.delete_where(filter), writes=True)
+        return await self._run_by_filter(lambda documents: documents.delete_where(filter), writes=True)
 
-    def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
+    async def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
         flow = self._attempt.by_filter(self._collection, self._codec, operation, writes=writes)
-        return self._run(flow, is_statement=True)
+        return await self._run(flow, is_statement=True)
 
 
 def _refuse_search(_: DocumentQueries) -> NoReturn:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Generic, TypeVar, Unpack, overload
 
+from themis._api._generated.methods import OperationMethods
 from themis._base.document_type import DocumentT
 from themis._codec.arrays import Array
 from themis._codec.filters import Projection, SortOrder
@@ -47,7 +48,6 @@ from themis._flows.provisioning import ensure_collection, has_expressions
 from themis._flows.put_many import Documents
 from themis._flows.row_stream import RowStream
 from themis._flows.search import SearchResult, SearchSettings, search_documents
-from themis._generated.methods import OperationMethods
 from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
 from themis.errors import CollectionNotFound, NamespaceNotFound
 

@@ -1,4 +1,8 @@
-"""What `db.admin` is."""
+"""What `db.admin` is.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
 
 # pyright: reportPrivateUsage=false
 
@@ -6,19 +10,19 @@ from __future__ import annotations
 
 from typing import TypeVar
 
+from themis._api._generated.async_methods import AsyncAdminMethods
+from themis._api._generated.async_client import AsyncThemisClient
 from themis._core.flow import Flow
-from themis._generated.methods import AdminMethods
-from themis.client import ThemisClient
 
-__all__ = ["Admin"]
+__all__ = ["AsyncAdmin"]
 
 _T = TypeVar("_T")
 
 
-class Admin(AdminMethods):
-    """The administrative methods of `ThemisClient`. Those about the cluster lack their prefix `admin_`."""
+class AsyncAdmin(AsyncAdminMethods):
+    """The administrative methods of `AsyncThemisClient`. Those about the cluster lack their prefix `admin_`."""
 
-    def __init__(self, client: ThemisClient) -> None:
+    def __init__(self, client: AsyncThemisClient) -> None:
         self._client = client
         self._core = client._core
         self.health = client.health
@@ -40,5 +44,5 @@ class Admin(AdminMethods):
         self.create_join_token = client.admin_create_join_token
         self.revoke_join_token = client.admin_revoke_join_token
 
-    def _run(self, flow: Flow[_T]) -> _T:
-        return self._client._run(flow)
+    async def _run(self, flow: Flow[_T]) -> _T:
+        return await self._client._run(flow)

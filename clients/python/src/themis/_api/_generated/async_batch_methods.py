@@ -1,9 +1,13 @@
-"""The batch methods of `ThemisClient`."""
+"""The batch methods of `AsyncThemisClient`.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from themis._api.methods import AsyncMethods
 from themis._codec.json_codec import Document
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import batch
@@ -13,16 +17,15 @@ from themis._flows.batch_result import BatchGetResult, BatchResult
 from themis._flows.entities import WriteResult
 from themis._flows.keys import EntityKey, keys_in
 from themis._generated.models import Model
-from themis.methods import Methods
 from themis.urn import Urn
 
-__all__ = ["BatchMethods"]
+__all__ = ["AsyncBatchMethods"]
 
 
-class BatchMethods(Methods):
+class AsyncBatchMethods(AsyncMethods):
     """Reading and writing many entities with few requests."""
 
-    def batch_get(
+    async def batch_get(
         self,
         model: Model,
         collection: str,
@@ -36,9 +39,9 @@ class BatchMethods(Methods):
         """Read many entities of a collection. Returns their documents in input order, with None for missing ones."""
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
         read = read_options(self._core, consistency, max_lag_ms)
-        return self._run(batch.batch_get(self._core, keys, keys_of(uuids), read, timeout))
+        return await self._run(batch.batch_get(self._core, keys, keys_of(uuids), read, timeout))
 
-    def batch_get_by_urn(
+    async def batch_get_by_urn(
         self,
         urns: Iterable[Urn | str],
         *,
@@ -48,9 +51,9 @@ class BatchMethods(Methods):
     ) -> BatchGetResult:
         """`batch_get`, by URN or id, from any collections."""
         read = read_options(self._core, consistency, max_lag_ms)
-        return self._run(batch.batch_get(self._core, None, keys_of(urns), read, timeout))
+        return await self._run(batch.batch_get(self._core, None, keys_of(urns), read, timeout))
 
-    def batch_put(
+    async def batch_put(
         self,
         model: Model,
         collection: str,
@@ -67,11 +70,11 @@ class BatchMethods(Methods):
         faster in a cluster, and constraints see them in any order. It has no effect with an `idempotency_key`.
         """
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return self._run(
+        return await self._run(
             batch.batch_put(self._core, keys, put_entries(items), idempotency_key, timeout, ordered=ordered)
         )
 
-    def batch_put_by_urn(
+    async def batch_put_by_urn(
         self,
         items: Mapping[Urn, Document]
         | Mapping[str, Document]
@@ -81,9 +84,9 @@ class BatchMethods(Methods):
         timeout: float | None = None,
     ) -> BatchResult[WriteResult]:
         """`batch_put`, by URN or id, into any collections."""
-        return self._run(batch.batch_put(self._core, None, put_entries(items), idempotency_key, timeout))
+        return await self._run(batch.batch_put(self._core, None, put_entries(items), idempotency_key, timeout))
 
-    def batch_delete(
+    async def batch_delete(
         self,
         model: Model,
         collection: str,
@@ -95,9 +98,9 @@ class BatchMethods(Methods):
     ) -> BatchResult[WriteResult]:
         """Delete many entities of a collection: keys, or (key, if_match) tuples."""
         keys = keys_in(model, namespace_of(self._core, namespace), collection)
-        return self._run(batch.batch_delete(self._core, keys, delete_entries(uuids), idempotency_key, timeout))
+        return await self._run(batch.batch_delete(self._core, keys, delete_entries(uuids), idempotency_key, timeout))
 
-    def batch_delete_by_urn(
+    async def batch_delete_by_urn(
         self,
         urns: Iterable[Urn | str | tuple[Urn | str, int | str | None]],
         *,
@@ -105,4 +108,4 @@ class BatchMethods(Methods):
         timeout: float | None = None,
     ) -> BatchResult[WriteResult]:
         """`batch_delete`, by URN or id, from any collections."""
-        return self._run(batch.batch_delete(self._core, None, delete_entries(urns), idempotency_key, timeout))
+        return await self._run(batch.batch_delete(self._core, None, delete_entries(urns), idempotency_key, timeout))

@@ -9,6 +9,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
+from themis._api._generated.async_methods import AsyncOperationMethods
+from themis._api._generated.async_batch_methods import AsyncBatchMethods
+from themis._api.client_core import build_core
+from themis._api.client_state import ClientState
+from themis._api._generated.async_cluster_methods import AsyncClusterMethods
+from themis._api._generated.async_document_collection import AsyncDocumentCollection
+from themis._api._generated.async_entity_methods import AsyncEntityMethods
+from themis._api._generated.async_frame_methods import AsyncFrameMethods
+from themis._api._generated.async_points_methods import AsyncPointsMethods
+from themis._api._generated.async_query_methods import AsyncQueryMethods
+from themis._api.transaction import AsyncTransactionStarter
 from themis._core.flow import Flow
 from themis._core.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis._core.async_driver import AsyncDriver
@@ -17,20 +28,9 @@ from themis._flows.changes import AsyncChangeFeed, ChangeReader
 from themis._flows.listing import AsyncEntityIterator, check_listing, list_page
 from themis._flows.queries import CursorReader, merge_params
 from themis._flows.row_stream import AsyncRowStream
-from themis._generated.async_methods import AsyncOperationMethods
 from themis._generated.models import ChangeType, Model
-from themis._generated.async_batch_methods import AsyncBatchMethods
-from themis.client_core import build_core
-from themis.client_state import ClientState
-from themis._generated.async_cluster_methods import AsyncClusterMethods
-from themis._generated.async_document_collection import AsyncDocumentCollection
-from themis._generated.async_entity_methods import AsyncEntityMethods
-from themis._generated.async_frame_methods import AsyncFrameMethods
 from themis.hooks import Hooks
-from themis._generated.async_points_methods import AsyncPointsMethods
-from themis._generated.async_query_methods import AsyncQueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
-from themis.transaction import AsyncTransactionStarter
 from themis.transport.coalescing import CoalescingStreamTransport
 from themis.transport.message import AsyncTransport
 from themis.transport.tls import TlsOptions

@@ -1,22 +1,19 @@
-"""The hand-written time-series methods of `AsyncThemisClient`.
-
-Generated from its sync twin by `python -m tools.codegen`: do not edit.
-"""
+"""The hand-written time-series methods of `ThemisClient`."""
 
 from __future__ import annotations
 
+from themis._api.methods import Methods
 from themis._flows import points as flows
 from themis._flows.points import Points, Tags
 from themis._generated.models import TimeUnit
-from themis.methods import AsyncMethods
 
-__all__ = ["AsyncPointsMethods"]
+__all__ = ["PointsMethods"]
 
 
-class AsyncPointsMethods(AsyncMethods):
+class PointsMethods(Methods):
     """Appending points."""
 
-    async def append_points(
+    def append_points(
         self,
         *given: str | Points,
         collection: str | None = None,
@@ -52,4 +49,4 @@ class AsyncPointsMethods(AsyncMethods):
         """
         names, points = flows.split_arguments(given, points)
         namespace, collection = flows.resolve_collection_arguments(names, namespace, collection)
-        return await self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))
+        return self._run(flows.append(self._core, collection, points, tags, unit, namespace, timeout))

@@ -1,13 +1,23 @@
-"""What `connect` returns."""
+"""What `connect_async` returns.
+
+Generated from its sync twin by `python -m tools.codegen`: do not edit.
+"""
+# ruff: noqa: E501, I001
 
 # pyright: reportPrivateUsage=false
 
 from __future__ import annotations
 
+import asyncio
+from collections.abc import Awaitable
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
 
+from themis._api._generated.async_admin import AsyncAdmin
+from themis._api._generated.async_client import AsyncThemisClient
+from themis._api._generated.async_database_transaction import AsyncDatabaseTransaction
+from themis._api._generated.async_document_collection import AsyncDocumentCollection
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import queries
@@ -16,31 +26,27 @@ from themis._flows.call_options import (
     QuerySettings,
     client_options,
 )
-from themis._flows.changes import ChangeFeed, ChangeReader
+from themis._flows.changes import AsyncChangeFeed, ChangeReader
 from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.frame_queries import query_frame
 from themis._flows.query_result import Plan, Rows
-from themis._flows.row_stream import RowStream
-from themis.admin import Admin
-from themis.client import ThemisClient
-from themis.database_transaction import DatabaseTransaction
-from themis.document_collection import DocumentCollection
+from themis._flows.row_stream import AsyncRowStream
 
 if TYPE_CHECKING:
     import pandas
     import polars
     import pyarrow
 
-__all__ = ["Database"]
+__all__ = ["AsyncDatabase"]
 
 _T = TypeVar("_T")
 
 
-class Database:
+class AsyncDatabase:
     """One namespace of a cluster, and the connections to its nodes. Calls raise the errors of `themis.errors`."""
 
     def __init__(
-        self, client: ThemisClient, detach: Callable[[], object] | None = None, *, is_view: bool = False
+        self, client: AsyncThemisClient, detach: Callable[[], object] | None = None, *, is_view: bool = False
     ) -> None:
         self._is_view = is_view
         self._client = client
@@ -53,22 +59,22 @@ class Database:
         return self._client.namespace
 
     @cached_property
-    def admin(self) -> Admin:
+    def admin(self) -> AsyncAdmin:
         """The administration of collections, schemas, users, jobs and the cluster."""
-        return Admin(self._client)
+        return AsyncAdmin(self._client)
 
     @property
-    def client(self) -> ThemisClient:
+    def client(self) -> AsyncThemisClient:
         """The client underneath, on the same connections: for URNs, and batches with conditions."""
         return self._client
 
     @overload
-    def collection(self, name: str, type: None = None) -> DocumentCollection: ...
+    def collection(self, name: str, type: None = None) -> AsyncDocumentCollection: ...
 
     @overload
-    def collection(self, name: str, type: type[_T]) -> DocumentCollection[_T]: ...
+    def collection(self, name: str, type: type[_T]) -> AsyncDocumentCollection[_T]: ...
 
-    def collection(self, name: str, type: type[Any] | None = None) -> DocumentCollection[Any]:
+    def collection(self, name: str, type: type[Any] | None = None) -> AsyncDocumentCollection[Any]:
         """Return a handle to a collection. No request is sent.
 
         Args:
@@ -76,19 +82,19 @@ class Database:
             type: The dataclass, pydantic model, `msgspec.Struct` or TypedDict of its documents. Its aliases and
                 serializers also apply to filters and updates, where a field that it lacks is an error.
         """
-        return DocumentCollection(self._client, name, type)
+        return AsyncDocumentCollection(self._client, name, type)
 
     @overload
-    def query(
+    async def query(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
     ) -> Rows: ...
 
     @overload
-    def query(
+    async def query(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
-    def query(
+    async def query(
         self,
         text: str,
         params: Mapping[str, Any] | None = None,
@@ -109,18 +115,18 @@ class Database:
             QueryConflict: A write hit an existing key or a concurrent change.
         """
         codec = DocumentCodec(type)
-        rows = self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))
+        rows = await self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))
         return codec.decode_rows(rows)
 
     @overload
     def stream(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
-    ) -> RowStream: ...
+    ) -> AsyncRowStream: ...
 
     @overload
     def stream(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
-    ) -> RowStream[_T]: ...
+    ) -> AsyncRowStream[_T]: ...
 
     def stream(
         self,
@@ -129,23 +135,23 @@ class Database:
         *,
         type: type[Any] | None = None,
         **options: Unpack[QuerySettings],
-    ) -> RowStream:
+    ) -> AsyncRowStream:
         """Like `query`, but fetch the rows as they are taken. `timeout` applies to each response."""
         codec = DocumentCodec(type)
         core = codec.reading(self._core_for(options))
-        return RowStream(core, self._run, queries.CursorReader(core, text, dict(params or {})), codec.decode_row)
+        return AsyncRowStream(core, self._run, queries.CursorReader(core, text, dict(params or {})), codec.decode_row)
 
     @overload
-    def run_script(
+    async def run_script(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: None = None, **options: Unpack[QuerySettings]
     ) -> Rows: ...
 
     @overload
-    def run_script(
+    async def run_script(
         self, text: str, params: Mapping[str, Any] | None = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
-    def run_script(
+    async def run_script(
         self,
         text: str,
         params: Mapping[str, Any] | None = None,
@@ -155,37 +161,39 @@ class Database:
     ) -> Rows:
         """Run AQL statements, separated by semicolons, as one transaction. Returns the rows of the last one."""
         codec = DocumentCodec(type)
-        rows = self._run(queries.run_script(codec.reading(self._core_for(options)), text, params or {}))
+        rows = await self._run(queries.run_script(codec.reading(self._core_for(options)), text, params or {}))
         return codec.decode_rows(rows)
 
-    def explain(self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]) -> Plan:
+    async def explain(
+        self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> Plan:
         """Return a query's execution plan. With `profile=True` the query is run, and each step is measured."""
-        return self._run(queries.explain(self._core_for(options), text, params or {}))
+        return await self._run(queries.explain(self._core_for(options), text, params or {}))
 
-    def query_arrow(
+    async def query_arrow(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pyarrow.Table:
         """Run an AQL query, and return an Arrow table with a column for each attribute."""
-        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pyarrow"))
         return columns.table()
 
-    def query_pandas(
+    async def query_pandas(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> pandas.DataFrame:
         """Run an AQL query, and return a pandas DataFrame with a column for each attribute."""
-        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "pandas"))
         return columns.to_pandas()
 
-    def query_polars(
+    async def query_polars(
         self, text: str, params: Mapping[str, Any] | None = None, **options: Unpack[QuerySettings]
     ) -> polars.DataFrame:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
-        columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
+        columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
 
-    def transaction(
+    async def transaction(
         self,
-        function: Callable[[DatabaseTransaction], _T],
+        function: Callable[[AsyncDatabaseTransaction], Awaitable[_T]],
         *,
         read_only: bool = False,
         max_attempts: int | None = None,
@@ -205,17 +213,19 @@ class Database:
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
-        return self._client.run_transaction(
+        return await self._client.run_transaction(
             function, read_only=read_only, max_attempts=max_attempts, max_elapsed=max_elapsed
         )
 
-    def next_value(self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> int:
+    async def next_value(
+        self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> int:
         """Return the next number of a sequence, which starts at 1. No number is returned twice."""
-        return self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
+        return await self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
 
-    def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> ChangeFeed:
+    def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> AsyncChangeFeed:
         """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
-        return ChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
+        return AsyncChangeFeed(ChangeReader(self._client._core, collections, codec=UNTYPED_CODEC, **options), self._run)
 
     def with_options(
         self,
@@ -224,12 +234,12 @@ class Database:
         timeout: float | None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
-    ) -> Database:
+    ) -> AsyncDatabase:
         """Return a view with other options, on the same connections and session. Closing it does nothing."""
         client = self._client.with_options(
             namespace=namespace, timeout=timeout, consistency=consistency, max_lag_ms=max_lag_ms
         )
-        return Database(client, is_view=True)
+        return AsyncDatabase(client, is_view=True)
 
     @property
     def session_token(self) -> str:
@@ -240,24 +250,24 @@ class Database:
         """Make replica reads also reflect what the owner of a `session_token` has seen."""
         self._client.merge_session(token)
 
-    def close(self) -> None:
+    async def close(self) -> None:
         """Close the connections, also for all views. The last user of a directory stops its node."""
         if self._is_view:
             return
         try:
-            self._client.close()
+            await self._client.aclose()
         finally:
             if self._detach is not None:
-                self._detach()
+                await asyncio.to_thread(self._detach)
 
     def _core_for(self, options: QuerySettings) -> Core:
         return (self._client.with_options(**client_options(options)) if options else self._client)._core
 
-    def __enter__(self) -> Self:
+    async def __aenter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
 
     def __repr__(self) -> str:
-        return f"<Database {', '.join(self._client.endpoints)} namespace={self.namespace!r}>"
+        return f"<AsyncDatabase {', '.join(self._client.endpoints)} namespace={self.namespace!r}>"

@@ -8,15 +8,15 @@ import weakref
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, TypedDict, TypeVar, Unpack
 
+from themis._api._generated.async_client import AsyncThemisClient
+from themis._api._generated.async_database import AsyncDatabase
+from themis._api.client import ThemisClient
+from themis._api.database import Database
+from themis._api.local_server import Attachment
+from themis._api.target import Target, directory_of, url_options
 from themis._core.options import Consistency, Token
-from themis._generated.async_client import AsyncThemisClient
-from themis._generated.async_database import AsyncDatabase
-from themis.client import ThemisClient
-from themis.database import Database
 from themis.hooks import Hooks
-from themis.local_server import Attachment
 from themis.retry import RetryPolicy
-from themis.target import Target, directory_of, url_options
 from themis.transport.message import AsyncTransport, Transport
 from themis.transport.tls import TlsOptions
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from themis._api.methods import Methods
 from themis._flows import cluster
 from themis._flows.cluster import NodeHealth
 from themis._generated.models import Topology
-from themis.methods import Methods
 
 __all__ = ["ClusterMethods"]
 

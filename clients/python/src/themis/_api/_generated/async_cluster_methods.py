@@ -5,10 +5,10 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 
 from __future__ import annotations
 
+from themis._api.methods import AsyncMethods
 from themis._flows import cluster
 from themis._flows.cluster import NodeHealth
 from themis._generated.models import Topology
-from themis.methods import AsyncMethods
 
 __all__ = ["AsyncClusterMethods"]
 

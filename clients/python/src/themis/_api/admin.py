@@ -1,8 +1,4 @@
-"""What `db.admin` is.
-
-Generated from its sync twin by `python -m tools.codegen`: do not edit.
-"""
-# ruff: noqa: E501, I001
+"""What `db.admin` is."""
 
 # pyright: reportPrivateUsage=false
 
@@ -10,19 +6,19 @@ from __future__ import annotations
 
 from typing import TypeVar
 
+from themis._api._generated.methods import AdminMethods
+from themis._api.client import ThemisClient
 from themis._core.flow import Flow
-from themis._generated.async_methods import AsyncAdminMethods
-from themis._generated.async_client import AsyncThemisClient
 
-__all__ = ["AsyncAdmin"]
+__all__ = ["Admin"]
 
 _T = TypeVar("_T")
 
 
-class AsyncAdmin(AsyncAdminMethods):
-    """The administrative methods of `AsyncThemisClient`. Those about the cluster lack their prefix `admin_`."""
+class Admin(AdminMethods):
+    """The administrative methods of `ThemisClient`. Those about the cluster lack their prefix `admin_`."""
 
-    def __init__(self, client: AsyncThemisClient) -> None:
+    def __init__(self, client: ThemisClient) -> None:
         self._client = client
         self._core = client._core
         self.health = client.health
@@ -44,5 +40,5 @@ class AsyncAdmin(AsyncAdminMethods):
         self.create_join_token = client.admin_create_join_token
         self.revoke_join_token = client.admin_revoke_join_token
 
-    async def _run(self, flow: Flow[_T]) -> _T:
-        return await self._client._run(flow)
+    def _run(self, flow: Flow[_T]) -> _T:
+        return self._client._run(flow)

@@ -5,6 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
+from themis._api._generated.methods import OperationMethods
+from themis._api.batch_methods import BatchMethods
+from themis._api.client_core import build_core
+from themis._api.client_state import ClientState
+from themis._api.cluster_methods import ClusterMethods
+from themis._api.document_collection import DocumentCollection
+from themis._api.entity_methods import EntityMethods
+from themis._api.frame_methods import FrameMethods
+from themis._api.points_methods import PointsMethods
+from themis._api.query_methods import QueryMethods
+from themis._api.transaction import TransactionStarter
 from themis._core.flow import Flow
 from themis._core.options import TIMEOUT_S_DEFAULT, Consistency, Token
 from themis._core.sync_driver import SyncDriver
@@ -13,20 +24,9 @@ from themis._flows.changes import ChangeFeed, ChangeReader
 from themis._flows.listing import EntityIterator, check_listing, list_page
 from themis._flows.queries import CursorReader, merge_params
 from themis._flows.row_stream import RowStream
-from themis._generated.methods import OperationMethods
 from themis._generated.models import ChangeType, Model
-from themis.batch_methods import BatchMethods
-from themis.client_core import build_core
-from themis.client_state import ClientState
-from themis.cluster_methods import ClusterMethods
-from themis.document_collection import DocumentCollection
-from themis.entity_methods import EntityMethods
-from themis.frame_methods import FrameMethods
 from themis.hooks import Hooks
-from themis.points_methods import PointsMethods
-from themis.query_methods import QueryMethods
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
-from themis.transaction import TransactionStarter
 from themis.transport.coalescing import CoalescingSocketTransport
 from themis.transport.message import Transport
 from themis.transport.tls import TlsOptions

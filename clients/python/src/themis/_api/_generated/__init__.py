@@ -1,0 +1,1 @@
+"""Generated from spec/ by `python -m tools.codegen`: do not edit."""
