@@ -1,6 +1,6 @@
 """Emits `methods.py`: a typed, documented method for each operation that SDKs need not write themselves.
 
-What happens between its arguments and its result is `themis.calls`; `python_twins` makes the async twin.
+What happens between its arguments and its result is `_flows/calls.py`; `python_twins` makes the async twin.
 """
 
 from __future__ import annotations

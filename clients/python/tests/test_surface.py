@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 import subprocess
 import sys
+from graphlib import TopologicalSorter
 from typing import Any
 
 import grimp
@@ -118,12 +119,12 @@ def test_every_method_that_the_specification_names_is_there() -> None:
         assert not [name for name in named if not hasattr(handle if name in of_handles else client, name)]
 
 
-def test_no_import_cycle_runs_through_the_errors() -> None:
-    """Unlike the import contracts, this counts imports for type checking."""
+def test_there_is_no_import_cycle() -> None:
+    """Unlike the import contracts, this counts imports for type checking, except the package's lazy exports."""
     graph = grimp.build_graph("themis", cache_dir=None)
-    importers = graph.find_downstream_modules("themis.errors")
-    assert "themis._api.client" in importers
-    assert not importers & graph.find_upstream_modules("themis.errors")
+    imports = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules - {"themis"}}
+    order = list(TopologicalSorter(imports).static_order())
+    assert order.index("themis.errors") < order.index("themis._api.client")
 
 
 def test_remove_user_takes_the_keyword_of_each_release() -> None:

@@ -12,8 +12,7 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from server.tests.encryption import files_with, need_extension
-from themis import PositionExpired, ThemisClient, ThemisError
-from themis._flows.query_result import QueryWarning
+from themis import PositionExpired, QueryWarning, ThemisClient, ThemisError
 
 pytestmark = pytest.mark.slow
 

@@ -7,8 +7,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
-from themis import ThemisClient, ThemisError
-from themis._flows.query_result import QueryWarning
+from themis import QueryWarning, ThemisClient, ThemisError
 
 _NEWEST = "FOR t IN tickets FILTER t.owner == @value SORT t.at DESC LIMIT 10 RETURN t"
 _BY_NUMBER = "FOR t IN tickets FILTER t.at == @value RETURN t"

@@ -1,7 +1,7 @@
 """The client's indexed view of the cluster topology: which shard owns a hash, and which nodes hold it.
 
 A `TopologyView` is an immutable snapshot of one epoch, built from GET /topology; the router holds the newest. Its
-leaders are only claims, because leadership changes without a new epoch: `themis._core.leaders` decides which is current.
+leaders are only claims, because leadership changes without a new epoch: `leaders` decides which is current.
 """
 
 from __future__ import annotations
