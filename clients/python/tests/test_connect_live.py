@@ -17,7 +17,7 @@ import pytest
 from pydantic import BaseModel, BeforeValidator, Field, PlainSerializer, computed_field
 
 import themis
-from themis import ConfigurationError, Database, DuplicateKey, ForeignKeyDefinition, PreconditionFailed, ThemisClient
+from themis import ConfigurationError, Database, DuplicateKey, ForeignKeyDefinition, PreconditionFailed
 from themis.transport.message import FailureKind, TransportFailure
 from themis.transport.sockets import SocketTransport
 
@@ -112,7 +112,7 @@ def test_only_the_key_decides_identity(db: Database, form: Any, in_transaction: 
         assert (laps.delete(7), laps.delete(7), laps.delete_many(["b", "b", "c"])) == (True, False, 1)
 
     db.transaction(write) if in_transaction else write(db)
-    assert list(db.client.collection("laps")) == [{"_key": "a", "took": 60}]
+    assert [(each.key, each.doc) for each in db.client.iterate("laps")] == [("a", {"took": 60})]
 
 
 def test_a_revision_is_a_condition_only_as_if_match(db: Database) -> None:
@@ -199,20 +199,19 @@ def test_a_view_is_closed_only_with_its_database(db: Database) -> None:
         notes.count()
 
 
-def test_durations_are_ordered_and_older_ones_survive(db: Database, endpoint: str) -> None:
+def test_durations_are_ordered_and_older_ones_survive(db: Database) -> None:
     laps = db.collection("laps", Lap)
     laps.put_many(Lap(timedelta(seconds=seconds), str(seconds)) for seconds in (8, 9, 100, 200_000))
-    with ThemisClient(endpoint, db.namespace) as older:
-        older.collection("laps").put("old", {"took": timedelta(days=2)})
-        with pytest.warns(UserWarning, match="durations as text"):
-            older.collection("laps").find({"took": {"$lt": MINUTE}})
     assert laps.delete_where({"took": {"$lt": timedelta(seconds=9)}}) == 1
+    db.collection("laps").put("old", {"took": "P2D"})
+    with pytest.raises(themis.QueryError, match="themis convert"):
+        laps.find({"took": {"$lt": MINUTE}})
     with pytest.raises(themis.QueryError):
         laps.delete_where({"took": {"$not": {"$gte": MINUTE}}})
     with pytest.raises(themis.QueryError):
         laps.update("old", min={"took": timedelta(days=3)})
     assert laps.update("100", inc={"took": MINUTE}).took == timedelta(seconds=160)
-    with pytest.warns(themis.QueryWarning, match="store durations as seconds"):
+    with pytest.warns(themis.QueryWarning, match="themis convert"):
         assert [lap.took.total_seconds() for lap in laps.iterate(sort="took")] == [9, 160, 200_000, 172_800]
 
 
@@ -268,19 +267,6 @@ def test_a_recreated_parent_loses_its_old_children(db: Database) -> None:
 
     db.transaction(recreate)
     assert db.query("FOR i IN items RETURN i._key") == ["new"]
-
-
-def test_the_older_client_inserts_a_fetched_object_once(endpoint: str, namespace: str) -> None:
-    with ThemisClient(endpoint, namespace) as db:
-        db.collection("laps").put("a", Lap(MINUTE))
-        lap = db.collection("laps").get("a", type=Lap)
-        db.collection("archive").insert(lap)
-        for name in ("laps", "archive"):
-            with pytest.raises(DuplicateKey):
-                db.collection(name).insert(lap)
-            with pytest.raises(DuplicateKey), db.transaction() as tx:
-                tx.collection(name).insert(lap)
-            lap.took *= 2
 
 
 async def test_the_async_twin_serializes_concurrent_writers(endpoint: str, namespace: str) -> None:

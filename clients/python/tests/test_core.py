@@ -7,10 +7,10 @@ from typing import Any, TypeVar
 
 import pytest
 
+from themis._api.client_core import build_core
 from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Effect, FetchToken, Flow, LoadTopology, Send, Sleep
 from themis._core.retry_loop import perform
-from themis._flows.arguments import build_core
 from themis._flows.calls import fetch_all_pages
 from themis._flows.cluster import health
 from themis._generated.models import NamespaceList

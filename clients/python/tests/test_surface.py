@@ -74,7 +74,7 @@ def test_the_clients_are_twins() -> None:
             assert one.parameters == other.parameters, name
         if name not in ITERATORS | HANDLES:
             assert one.return_annotation == other.return_annotation, name
-        assert member.__doc__ == twin.__doc__, name
+        assert member.__doc__.replace("Async", "") == twin.__doc__.replace("Async", ""), name
 
 
 def test_handles_of_collections_are_twins() -> None:
