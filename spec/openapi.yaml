@@ -622,7 +622,7 @@ paths:
       description: |
         Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
         completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
-        runs as one AQL statement, which the response includes. It needs release 0.7.
+        runs as one AQL statement, which the response includes.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: entity
@@ -4277,8 +4277,7 @@ paths:
         than or equal to the hash, unsigned, wrapping around after the last. spec/vectors/ has examples.
 
         With `Accept: application/json; token-table=ID`, `tokens` is empty and `token_table` takes its place. ID is the
-        `token_table.id` that the client has, or `none`; the table is sent only if it differs. Nodes before 0.4 ignore
-        the parameter and send `tokens`.
+        `token_table.id` that the client has, or `none`; the table is sent only if it differs.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -5626,8 +5625,8 @@ paths:
       description: |
         For `themis-admin backup restore`, which repeats it until the state is `done`. Creates a staging collection for each
         collection of the plan. Once all have their chunks and their indexes are ready, gives them their names, and adds the
-        plan's users and grants. The bodies of a restore may have 8 MiB even if batches may not. Only a node of release 0.4
-        applies quotas to it. While its job is paused, every request but a `first` gets job_conflict.
+        plan's users and grants. The bodies of a restore may have 8 MiB even if batches may not.
+        While its job is paused, every request but a `first` gets job_conflict.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -7391,7 +7390,7 @@ components:
           maxItems: 20000
           items: {$ref: '#/components/schemas/TransactionOperation'}
         mode:
-          description: How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5.
+          description: How the operations relate to each other; by default `simultaneous`.
           $ref: '#/components/schemas/TransactionMode'
         reads:
           type: array
@@ -7671,7 +7670,7 @@ components:
         version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
         writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
         `preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
-        their current versions. `auto` (release 0.6) is `sequential`, but cascades after all operations if a step
+        their current versions. `auto` is `sequential`, but cascades after all operations if a step
         would otherwise fail or a moved child would lose data. It fails with foreign_key_violation if a parent that
         is deleted and put again would lose children.
     TransactionOperation:
@@ -7732,7 +7731,7 @@ components:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         options: {description: Its options., $ref: '#/components/schemas/NamespaceOptions'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
-        placement: {description: Its placement. Releases before 0.5 omit it., $ref: '#/components/schemas/Placement'}
+        placement: {description: Its placement., $ref: '#/components/schemas/Placement'}
         shard: {type: string, description: The shard that has a colocated namespace now.}
         placement_key: {type: string, description: "For a colocated namespace, the UUID whose hash selects its shard."}
     NamespaceOptions:
@@ -7894,8 +7893,7 @@ components:
           type: boolean
           description: |
             Whether a field that is a function call or a calculation is an AQL expression, unless the collection has an
-            attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that a
-            server before release 0.5 rejects them.
+            attribute of that name. If false, every field is a path. Default: true.
     IndexScope:
       type: string
       description: |
@@ -7930,7 +7928,7 @@ components:
         state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build a vector or full-text index at present.'}
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
-        unique: {type: boolean, description: Whether no two documents may have the same values. Missing before release 0.4.}
+        unique: {type: boolean, description: Whether no two documents may have the same values.}
         error: {description: Why the build failed., $ref: '#/components/schemas/ItemError'}
         duplicates:
           type: array
@@ -7938,7 +7936,7 @@ components:
           items: {$ref: '#/components/schemas/Duplicate'}
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type vector, the number of elements of each vector.'}
         analyzer: {type: string, description: 'For type fulltext, the analyzer of its fields.'}
-        scope: {description: Where its entries are. Missing before release 0.5., $ref: '#/components/schemas/IndexScope'}
+        scope: {description: Where its entries are., $ref: '#/components/schemas/IndexScope'}
         where: {type: string, description: 'For a partial index, the condition that its documents satisfy.'}
         expressions: {type: boolean, description: Whether some fields are AQL expressions. Missing if all are paths.}
         paused: {type: boolean, description: Whether the job that builds it is paused. Missing if not.}
@@ -8437,7 +8435,7 @@ components:
           items: {type: string, description: The text of a cell.}
         sheet: {type: string, minLength: 1, description: The sheet of a workbook.}
         records: {type: string, minLength: 1, description: The member of a JSON object that has the records.}
-        staged: {type: boolean, description: 'Whether to load a new collection as sorted files, without change events, and give it its name only when it is complete. It needs the role admin and release 0.6.'}
+        staged: {type: boolean, description: 'Whether to load a new collection as sorted files, without change events, and give it its name only when it is complete. It needs the role admin.'}
     ImportToPreview:
       type: object
       description: The options of a preview.
@@ -8826,7 +8824,7 @@ components:
         score: {type: number, description: Its similarity score.}
         urn: {description: Its URN., $ref: '#/components/schemas/UrnText'}
         doc: {type: object, description: 'The document as AQL returns it, without the vector.', additionalProperties: {}}
-        key: {type: string, description: 'Its name, or its uuid if it has none. Nodes before release 0.4 leave it out.'}
+        key: {type: string, description: 'Its name, or its uuid if it has none.'}
     VectorMatches:
       type: object
       description: The result of a vector search.
@@ -9124,7 +9122,7 @@ components:
         weight: {type: number, description: 'The total weight of its edges; without a `weight`, their number.'}
         node_ids:
           type: array
-          description: The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out.
+          description: The entities by collection and key, as in `airports/JFK`.
           items: {type: string, description: The `_id` of an entity.}
         edge_ids:
           type: array
@@ -9574,7 +9572,7 @@ components:
           description: The shards, in the order of their ids.
           items: {$ref: '#/components/schemas/Shard'}
         cluster_id:
-          description: The cluster's id; missing from nodes before 0.2.
+          description: The cluster's id.
           $ref: '#/components/schemas/ClusterId'
         tokens:
           type: array
@@ -9657,7 +9655,7 @@ components:
       properties:
         status: {type: string, description: Always ok; anything else is a Problem., const: ok}
         cluster_id:
-          description: The id of the node's cluster, once known; missing from nodes before 0.2.
+          description: The id of the node's cluster, once known.
           $ref: '#/components/schemas/ClusterId'
 
     AdminTopology:
@@ -9846,7 +9844,7 @@ components:
           items: {type: string, description: One sentence.}
         failure_domains:
           type: array
-          description: What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7.
+          description: What the loss of each datacenter and each rack with data nodes would stop.
           items: {$ref: '#/components/schemas/FailureDomain'}
         primary: {type: string, description: The only datacenter that holds voters; missing if all may.}
         standby_sites:
@@ -10871,7 +10869,7 @@ components:
       required: [restore_id, state, chunks, indexed, notes]
       properties:
         restore_id: {type: string, description: The same for the same plan.}
-        job_id: {type: string, description: Its job; missing until all nodes have release 0.6.}
+        job_id: {type: string, description: Its job.}
         state: {type: string, enum: [loading, indexing, done], description: 'What it waits for: chunks, index builds or nothing.'}
         chunks:
           type: array

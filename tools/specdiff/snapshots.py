@@ -1,4 +1,4 @@
-"""Reads and writes what was published: bundled documents in spec/released, one file a version, never edited."""
+"""Reads and writes the snapshots of the published API in spec/released, which are never edited."""
 
 from __future__ import annotations
 

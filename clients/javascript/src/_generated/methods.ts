@@ -574,8 +574,7 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
   /**
    * Whether a field that is a function call or a calculation is an AQL
    * expression, unless the collection has an attribute of that name. If false,
-   * every field is a path. Default: true. SDKs send it with such fields, so
-   * that a server before release 0.5 rejects them.
+   * every field is a path. Default: true.
    */
   readonly expressions?: boolean;
 
@@ -1066,8 +1065,7 @@ export interface PreviewImportOptions extends CallOptions {
 
   /**
    * Whether to load a new collection as sorted files, without change events,
-   * and give it its name only when it is complete. It needs the role admin and
-   * release 0.6.
+   * and give it its name only when it is complete. It needs the role admin.
    */
   readonly staged?: boolean;
 }
@@ -1145,8 +1143,7 @@ export interface StartImportOptions extends CallOptions, NamespaceOption {
 
   /**
    * Whether to load a new collection as sorted files, without change events,
-   * and give it its name only when it is complete. It needs the role admin and
-   * release 0.6.
+   * and give it its name only when it is complete. It needs the role admin.
    */
   readonly staged?: boolean;
 }
@@ -3670,8 +3667,7 @@ export class OperationMethods extends AdministrativeMethods {
    * Returns one page of the best matches, their total, and optionally facets
    * and highlights. It tolerates typos, and completes the last word. With
    * `vector`, the ranking by text and the ranking by similarity are fused. The
-   * search runs as one AQL statement, which the response includes. It needs
-   * release 0.7.
+   * search runs as one AQL statement, which the response includes.
    *
    * @param collection The collection.
    * @param query What the user typed: up to 1,024 words, `"quoted phrases"`

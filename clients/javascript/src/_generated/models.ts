@@ -105,10 +105,10 @@ export type DocumentWriteOp = (typeof DocumentWriteOp)[keyof typeof DocumentWrit
  * `simultaneous` for the net writes of steps that are too many to send, and
  * fails with transaction_too_large where their order may matter. `preview`
  * writes nothing: its items are the entities that `sequential` would leave
- * removed by a cascade, with their current versions. `auto` (release 0.6) is
- * `sequential`, but cascades after all operations if a step would otherwise
- * fail or a moved child would lose data. It fails with foreign_key_violation if
- * a parent that is deleted and put again would lose children.
+ * removed by a cascade, with their current versions. `auto` is `sequential`,
+ * but cascades after all operations if a step would otherwise fail or a moved
+ * child would lose data. It fails with foreign_key_violation if a parent that
+ * is deleted and put again would lose children.
  */
 export const TransactionMode = {
   /** `simultaneous`. */
@@ -132,10 +132,10 @@ export const TransactionMode = {
  * `simultaneous` for the net writes of steps that are too many to send, and
  * fails with transaction_too_large where their order may matter. `preview`
  * writes nothing: its items are the entities that `sequential` would leave
- * removed by a cascade, with their current versions. `auto` (release 0.6) is
- * `sequential`, but cascades after all operations if a step would otherwise
- * fail or a moved child would lose data. It fails with foreign_key_violation if
- * a parent that is deleted and put again would lose children.
+ * removed by a cascade, with their current versions. `auto` is `sequential`,
+ * but cascades after all operations if a step would otherwise fail or a moved
+ * child would lose data. It fails with foreign_key_violation if a parent that
+ * is deleted and put again would lose children.
  */
 export type TransactionMode = (typeof TransactionMode)[keyof typeof TransactionMode];
 
@@ -912,10 +912,7 @@ export interface TransactionRequest {
   /** One operation per entity, or the steps of a sequential transaction. */
   readonly operations: readonly TransactionOperation[];
 
-  /**
-   * How the operations relate to each other; by default `simultaneous`. All
-   * nodes must run release 0.5.
-   */
+  /** How the operations relate to each other; by default `simultaneous`. */
   readonly mode?: TransactionMode;
 
   /**
@@ -1589,7 +1586,7 @@ export interface Namespace {
   /** When it was created (RFC 3339). */
   readonly created_at: string;
 
-  /** Its placement. Releases before 0.5 omit it. */
+  /** Its placement. */
   readonly placement?: string;
 
   /** The shard that has a colocated namespace now. */
@@ -1850,8 +1847,7 @@ export interface IndexCreate {
   /**
    * Whether a field that is a function call or a calculation is an AQL
    * expression, unless the collection has an attribute of that name. If false,
-   * every field is a path. Default: true. SDKs send it with such fields, so
-   * that a server before release 0.5 rejects them.
+   * every field is a path. Default: true.
    */
   readonly expressions?: boolean;
 }
@@ -1901,10 +1897,7 @@ export interface Index {
   /** When it was created (RFC 3339). */
   readonly created_at: string;
 
-  /**
-   * Whether no two documents may have the same values. Missing before release
-   * 0.4.
-   */
+  /** Whether no two documents may have the same values. */
   readonly unique?: boolean;
 
   /** Why the build failed. */
@@ -1919,7 +1912,7 @@ export interface Index {
   /** For type fulltext, the analyzer of its fields. */
   readonly analyzer?: string;
 
-  /** Where its entries are. Missing before release 0.5. */
+  /** Where its entries are. */
   readonly scope?: string;
 
   /** For a partial index, the condition that its documents satisfy. */
@@ -2548,8 +2541,7 @@ export interface ImportSettings {
 
   /**
    * Whether to load a new collection as sorted files, without change events,
-   * and give it its name only when it is complete. It needs the role admin and
-   * release 0.6.
+   * and give it its name only when it is complete. It needs the role admin.
    */
   readonly staged?: boolean;
 }
@@ -3019,10 +3011,7 @@ export interface VectorMatch {
   /** The document as AQL returns it, without the vector. */
   readonly doc: Record<string, unknown>;
 
-  /**
-   * Its name, or its uuid if it has none. Nodes before release 0.4 leave it
-   * out.
-   */
+  /** Its name, or its uuid if it has none. */
   readonly key?: string;
 }
 
@@ -3410,10 +3399,7 @@ export interface GraphPath {
   /** The total weight of its edges; without a `weight`, their number. */
   readonly weight: number;
 
-  /**
-   * The entities by collection and key, as in `airports/JFK`. Nodes before
-   * release 0.4 leave it out.
-   */
+  /** The entities by collection and key, as in `airports/JFK`. */
   readonly node_ids?: readonly string[];
 
   /** The edges by collection and key, likewise. */
@@ -3985,7 +3971,7 @@ export interface Topology {
   /** The shards, in the order of their ids. */
   readonly shards: readonly Shard[];
 
-  /** The cluster's id; missing from nodes before 0.2. */
+  /** The cluster's id. */
   readonly cluster_id?: string;
 
   /**
@@ -4015,9 +4001,7 @@ export interface Health {
   /** Always ok; anything else is a Problem. */
   readonly status: string;
 
-  /**
-   * The id of the node's cluster, once known; missing from nodes before 0.2.
-   */
+  /** The id of the node's cluster, once known. */
   readonly cluster_id?: string;
 }
 
@@ -4336,8 +4320,7 @@ export interface ClusterStatus {
   readonly recommendations?: readonly string[];
 
   /**
-   * What the loss of each datacenter and each rack with data nodes would stop;
-   * missing before 0.7.
+   * What the loss of each datacenter and each rack with data nodes would stop.
    */
   readonly failure_domains?: readonly FailureDomain[];
 
@@ -5769,7 +5752,7 @@ export interface RestoreStatus {
   /** The same for the same plan. */
   readonly restore_id: string;
 
-  /** Its job; missing until all nodes have release 0.6. */
+  /** Its job. */
   readonly job_id?: string;
 
   /** What it waits for: chunks, index builds or nothing. */

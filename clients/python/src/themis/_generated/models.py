@@ -349,9 +349,9 @@ operation takes effect in turn, with its defaults and cascades, and a URN may re
 version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net
 writes of steps that are too many to send, and fails with transaction_too_large where their order may matter.
 `preview` writes nothing: its items are the entities that `sequential` would leave removed by a cascade, with
-their current versions. `auto` (release 0.6) is `sequential`, but cascades after all operations if a step
-would otherwise fail or a moved child would lose data. It fails with foreign_key_violation if a parent that is
-deleted and put again would lose children.
+their current versions. `auto` is `sequential`, but cascades after all operations if a step would otherwise
+fail or a moved child would lose data. It fails with foreign_key_violation if a parent that is deleted and put
+again would lose children.
 """
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
@@ -722,7 +722,7 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
     """One operation per entity, or the steps of a sequential transaction."""
 
     mode: TransactionMode | None = None
-    """How the operations relate to each other; by default `simultaneous`. All nodes must run release 0.5."""
+    """How the operations relate to each other; by default `simultaneous`."""
 
     reads: list[str] | None = None
     """The `reads` of the transaction's statements. If any of that data has changed, the error is
@@ -1283,7 +1283,7 @@ class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """When it was created (RFC 3339)."""
 
     placement: str | None = None
-    """Its placement. Releases before 0.5 omit it."""
+    """Its placement."""
 
     shard: str | None = None
     """The shard that has a colocated namespace now."""
@@ -1510,8 +1510,7 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     expressions: bool | None = None
     """Whether a field that is a function call or a calculation is an AQL expression, unless the collection has an
-    attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that
-    a server before release 0.5 rejects them.
+    attribute of that name. If false, every field is a path. Default: true.
     """
 
 
@@ -1559,7 +1558,7 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """When it was created (RFC 3339)."""
 
     unique: bool | None = None
-    """Whether no two documents may have the same values. Missing before release 0.4."""
+    """Whether no two documents may have the same values."""
 
     error: ItemError | None = None
     """Why the build failed."""
@@ -1574,7 +1573,7 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """For type fulltext, the analyzer of its fields."""
 
     scope: str | None = None
-    """Where its entries are. Missing before release 0.5."""
+    """Where its entries are."""
 
     where: str | None = None
     """For a partial index, the condition that its documents satisfy."""
@@ -2180,7 +2179,7 @@ class ImportSettings(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
 
     staged: bool | None = None
     """Whether to load a new collection as sorted files, without change events, and give it its name only when it is
-    complete. It needs the role admin and release 0.6.
+    complete. It needs the role admin.
     """
 
 
@@ -2634,7 +2633,7 @@ class VectorMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """The document as AQL returns it, without the vector."""
 
     key: str | None = None
-    """Its name, or its uuid if it has none. Nodes before release 0.4 leave it out."""
+    """Its name, or its uuid if it has none."""
 
     def keys(self) -> tuple[str, ...]:
         """Return the names of its members."""
@@ -2987,7 +2986,7 @@ class GraphPath(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The total weight of its edges; without a `weight`, their number."""
 
     node_ids: list[str] | None = None
-    """The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out."""
+    """The entities by collection and key, as in `airports/JFK`."""
 
     edge_ids: list[str] | None = None
     """The edges by collection and key, likewise."""
@@ -3535,7 +3534,7 @@ class Topology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The shards, in the order of their ids."""
 
     cluster_id: str | None = None
-    """The cluster's id; missing from nodes before 0.2."""
+    """The cluster's id."""
 
     tokens: list[tuple[str, str]]
     """The token table, sorted by token as unsigned numbers, which is also their string order. Tokens are unique."""
@@ -3564,7 +3563,7 @@ class Health(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=F
     """Always ok; anything else is a Problem."""
 
     cluster_id: str | None = None
-    """The id of the node's cluster, once known; missing from nodes before 0.2."""
+    """The id of the node's cluster, once known."""
 
 
 class TokenRange(msgspec.Struct, kw_only=True, frozen=True, gc=False):
@@ -3842,7 +3841,7 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """What an operator should do although nothing is wrong, such as finalizing an upgrade; missing if nothing."""
 
     failure_domains: list[FailureDomain] | None = None
-    """What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7."""
+    """What the loss of each datacenter and each rack with data nodes would stop."""
 
     primary: str | None = None
     """The only datacenter that holds voters; missing if all may."""
@@ -5278,7 +5277,7 @@ class RestoreStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The same for the same plan."""
 
     job_id: str | None = None
-    """Its job; missing until all nodes have release 0.6."""
+    """Its job."""
 
     state: str
     """What it waits for: chunks, index builds or nothing."""

@@ -746,8 +746,7 @@ class AdminMethods(Methods):
             where: Makes the index partial: only documents that satisfy this AQL condition are indexed, such as `deleted
                 != true`. Only for the types `persistent` and `ttl`.
             expressions: Whether a field that is a function call or a calculation is an AQL expression, unless the
-                collection has an attribute of that name. If false, every field is a path. Default: true. SDKs send it
-                with such fields, so that a server before release 0.5 rejects them.
+                collection has an attribute of that name. If false, every field is a path. Default: true.
             wait: Whether to return only when the index is ready, and fail if its build fails; by default only for a
                 unique index. If the call's timeout passes first, the build goes on.
 
@@ -1948,7 +1947,7 @@ class AdminMethods(Methods):
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
             staged: Whether to load a new collection as sorted files, without change events, and give it its name only
-                when it is complete. It needs the role admin and release 0.6.
+                when it is complete. It needs the role admin.
 
         Raises:
             NotFound: The import does not exist or has expired.
@@ -2047,7 +2046,7 @@ class AdminMethods(Methods):
             sheet: The sheet of a workbook.
             records: The member of a JSON object that has the records.
             staged: Whether to load a new collection as sorted files, without change events, and give it its name only
-                when it is complete. It needs the role admin and release 0.6.
+                when it is complete. It needs the role admin.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2738,7 +2737,7 @@ class OperationMethods(AdminMethods):
 
         Returns one page of the best matches, their total, and optionally facets and highlights. It tolerates typos, and
         completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
-        runs as one AQL statement, which the response includes. It needs release 0.7.
+        runs as one AQL statement, which the response includes.
 
         Args:
             collection: The collection.

@@ -96,7 +96,7 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * <p>Returns one page of the best matches, their total, and optionally facets and highlights. It
    * tolerates typos, and completes the last word. With {@code vector}, the ranking by text and the
    * ranking by similarity are fused. The search runs as one AQL statement, which the response
-   * includes. It needs release 0.7.
+   * includes.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.

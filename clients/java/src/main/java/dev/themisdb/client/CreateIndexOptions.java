@@ -154,8 +154,7 @@ public final class CreateIndexOptions {
 
   /**
    * Whether a field that is a function call or a calculation is an AQL expression, unless the
-   * collection has an attribute of that name. If false, every field is a path. Default: true. SDKs
-   * send it with such fields, so that a server before release 0.5 rejects them.
+   * collection has an attribute of that name. If false, every field is a path. Default: true.
    *
    * @return the value, or null if unset
    */
@@ -310,7 +309,6 @@ public final class CreateIndexOptions {
     /**
      * Whether a field that is a function call or a calculation is an AQL expression, unless the
      * collection has an attribute of that name. If false, every field is a path. Default: true.
-     * SDKs send it with such fields, so that a server before release 0.5 rejects them.
      *
      * @param expressions the value
      * @return this builder

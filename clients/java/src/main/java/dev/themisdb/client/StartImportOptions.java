@@ -238,7 +238,7 @@ public final class StartImportOptions {
 
   /**
    * Whether to load a new collection as sorted files, without change events, and give it its name
-   * only when it is complete. It needs the role admin and release 0.6.
+   * only when it is complete. It needs the role admin.
    *
    * @return the value, or null if unset
    */
@@ -475,7 +475,7 @@ public final class StartImportOptions {
 
     /**
      * Whether to load a new collection as sorted files, without change events, and give it its name
-     * only when it is complete. It needs the role admin and release 0.6.
+     * only when it is complete. It needs the role admin.
      *
      * @param staged the value
      * @return this builder

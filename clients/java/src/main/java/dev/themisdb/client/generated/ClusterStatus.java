@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param recommendations what an operator should do although nothing is wrong, such as finalizing
  *     an upgrade; missing if nothing; null if absent
  * @param failureDomains what the loss of each datacenter and each rack with data nodes would stop;
- *     missing before 0.7; null if absent
+ *     null if absent
  * @param primary the only datacenter that holds voters; missing if all may; null if absent
  * @param standbySites the other datacenters with data nodes; missing if there is no primary, or
  *     none; null if absent
@@ -87,7 +87,7 @@ public record ClusterStatus(
    * @param recommendations what an operator should do although nothing is wrong, such as finalizing
    *     an upgrade; missing if nothing; null if absent
    * @param failureDomains what the loss of each datacenter and each rack with data nodes would
-   *     stop; missing before 0.7; null if absent
+   *     stop; null if absent
    * @param primary the only datacenter that holds voters; missing if all may; null if absent
    * @param standbySites the other datacenters with data nodes; missing if there is no primary, or
    *     none; null if absent

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the URNs of the entities, from the start to the target
  * @param edges the URNs of the edges between them
  * @param weight the total weight of its edges; without a {@code weight}, their number
- * @param nodeIds the entities by collection and key, as in {@code airports/JFK}. Nodes before
- *     release 0.4 leave it out; null if absent
+ * @param nodeIds the entities by collection and key, as in {@code airports/JFK}; null if absent
  * @param edgeIds the edges by collection and key, likewise; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -32,8 +31,7 @@ public record GraphPath(
    * @param nodes the URNs of the entities, from the start to the target
    * @param edges the URNs of the edges between them
    * @param weight the total weight of its edges; without a {@code weight}, their number
-   * @param nodeIds the entities by collection and key, as in {@code airports/JFK}. Nodes before
-   *     release 0.4 leave it out; null if absent
+   * @param nodeIds the entities by collection and key, as in {@code airports/JFK}; null if absent
    * @param edgeIds the edges by collection and key, likewise; null if absent
    */
   public GraphPath {

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A successful health check.
  *
  * @param status always ok; anything else is a Problem
- * @param clusterId the id of the node's cluster, once known; missing from nodes before 0.2; null if
- *     absent
+ * @param clusterId the id of the node's cluster, once known; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,8 +23,7 @@ public record Health(
    * Validates required fields and copies lists.
    *
    * @param status always ok; anything else is a Problem
-   * @param clusterId the id of the node's cluster, once known; missing from nodes before 0.2; null
-   *     if absent
+   * @param clusterId the id of the node's cluster, once known; null if absent
    */
   public Health {
     Objects.requireNonNull(status, "status");

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param sheet the sheet of a workbook; null if absent
  * @param records the member of a JSON object that has the records; null if absent
  * @param staged whether to load a new collection as sorted files, without change events, and give
- *     it its name only when it is complete. It needs the role admin and release 0.6; null if absent
+ *     it its name only when it is complete. It needs the role admin; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ImportSettings(
@@ -86,8 +86,7 @@ public record ImportSettings(
    * @param sheet the sheet of a workbook; null if absent
    * @param records the member of a JSON object that has the records; null if absent
    * @param staged whether to load a new collection as sorted files, without change events, and give
-   *     it its name only when it is complete. It needs the role admin and release 0.6; null if
-   *     absent
+   *     it its name only when it is complete. It needs the role admin; null if absent
    */
   public ImportSettings {
     key = key == null ? null : List.copyOf(key);

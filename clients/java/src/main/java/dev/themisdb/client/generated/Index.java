@@ -29,13 +29,12 @@ import org.jspecify.annotations.Nullable;
  *     rejects new ones; or a node cannot build a vector or full-text index at present
  * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
- * @param unique whether no two documents may have the same values. Missing before release 0.4; null
- *     if absent
+ * @param unique whether no two documents may have the same values; null if absent
  * @param error why the build failed; null if absent
  * @param duplicates up to 10 values that made the build fail; null if absent
  * @param dimensions for type vector, the number of elements of each vector; null if absent
  * @param analyzer for type fulltext, the analyzer of its fields; null if absent
- * @param scope where its entries are. Missing before release 0.5; null if absent
+ * @param scope where its entries are; null if absent
  * @param where for a partial index, the condition that its documents satisfy; null if absent
  * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
  *     absent
@@ -81,13 +80,12 @@ public record Index(
    *     rejects new ones; or a node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
-   * @param unique whether no two documents may have the same values. Missing before release 0.4;
-   *     null if absent
+   * @param unique whether no two documents may have the same values; null if absent
    * @param error why the build failed; null if absent
    * @param duplicates up to 10 values that made the build fail; null if absent
    * @param dimensions for type vector, the number of elements of each vector; null if absent
    * @param analyzer for type fulltext, the analyzer of its fields; null if absent
-   * @param scope where its entries are. Missing before release 0.5; null if absent
+   * @param scope where its entries are; null if absent
    * @param where for a partial index, the condition that its documents satisfy; null if absent
    * @param expressions whether some fields are AQL expressions. Missing if all are paths; null if
    *     absent

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     if absent
  * @param expressions whether a field that is a function call or a calculation is an AQL expression,
  *     unless the collection has an attribute of that name. If false, every field is a path.
- *     Default: true. SDKs send it with such fields, so that a server before release 0.5 rejects
- *     them; null if absent
+ *     Default: true; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record IndexCreate(
@@ -76,8 +75,7 @@ public record IndexCreate(
    *     ttl}; null if absent
    * @param expressions whether a field that is a function call or a calculation is an AQL
    *     expression, unless the collection has an attribute of that name. If false, every field is a
-   *     path. Default: true. SDKs send it with such fields, so that a server before release 0.5
-   *     rejects them; null if absent
+   *     path. Default: true; null if absent
    */
   public IndexCreate {
     fields = List.copyOf(fields);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param name its name
  * @param options its options
  * @param createdAt when it was created (RFC 3339)
- * @param placement its placement. Releases before 0.5 omit it; null if absent
+ * @param placement its placement; null if absent
  * @param shard the shard that has a colocated namespace now; null if absent
  * @param placementKey for a colocated namespace, the UUID whose hash selects its shard; null if
  *     absent
@@ -41,7 +41,7 @@ public record Namespace(
    * @param name its name
    * @param options its options
    * @param createdAt when it was created (RFC 3339)
-   * @param placement its placement. Releases before 0.5 omit it; null if absent
+   * @param placement its placement; null if absent
    * @param shard the shard that has a colocated namespace now; null if absent
    * @param placementKey for a colocated namespace, the UUID whose hash selects its shard; null if
    *     absent

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * How far a restore is.
  *
  * @param restoreId the same for the same plan
- * @param jobId its job; missing until all nodes have release 0.6; null if absent
+ * @param jobId its job; null if absent
  * @param state what it waits for: chunks, index builds or nothing
  * @param chunks how many chunks each collection of the plan has received
  * @param indexed the built fraction of the indexes
@@ -32,7 +32,7 @@ public record RestoreStatus(
    * Validates required fields and copies lists.
    *
    * @param restoreId the same for the same plan
-   * @param jobId its job; missing until all nodes have release 0.6; null if absent
+   * @param jobId its job; null if absent
    * @param state what it waits for: chunks, index builds or nothing
    * @param chunks how many chunks each collection of the plan has received
    * @param indexed the built fraction of the indexes

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch its epoch
  * @param nodes the nodes, in the order of their ids
  * @param shards the shards, in the order of their ids
- * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
+ * @param clusterId the cluster's id; null if absent
  * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
  *     order. Tokens are unique
  * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent
@@ -34,7 +34,7 @@ public record Topology(
    * @param epoch its epoch
    * @param nodes the nodes, in the order of their ids
    * @param shards the shards, in the order of their ids
-   * @param clusterId the cluster's id; missing from nodes before 0.2; null if absent
+   * @param clusterId the cluster's id; null if absent
    * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
    *     order. Tokens are unique
    * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent

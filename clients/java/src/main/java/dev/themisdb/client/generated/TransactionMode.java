@@ -12,9 +12,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * after it. {@code collapsed} is {@code simultaneous} for the net writes of steps that are too many
  * to send, and fails with transaction_too_large where their order may matter. {@code preview}
  * writes nothing: its items are the entities that {@code sequential} would leave removed by a
- * cascade, with their current versions. {@code auto} (release 0.6) is {@code sequential}, but
- * cascades after all operations if a step would otherwise fail or a moved child would lose data. It
- * fails with foreign_key_violation if a parent that is deleted and put again would lose children.
+ * cascade, with their current versions. {@code auto} is {@code sequential}, but cascades after all
+ * operations if a step would otherwise fail or a moved child would lose data. It fails with
+ * foreign_key_violation if a parent that is deleted and put again would lose children.
  */
 public enum TransactionMode {
   /** {@code simultaneous}. */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What to write, and what must not have changed.
  *
  * @param operations one operation per entity, or the steps of a sequential transaction
- * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
- *     must run release 0.5; null if absent
+ * @param mode how the operations relate to each other; by default {@code simultaneous}; null if
+ *     absent
  * @param reads the {@code reads} of the transaction's statements. If any of that data has changed,
  *     the error is transaction_conflict; null if absent
  * @param token the token of its reservation, which the request releases; null if absent
@@ -26,8 +26,8 @@ public record TransactionRequest(
    * Validates required fields and copies lists.
    *
    * @param operations one operation per entity, or the steps of a sequential transaction
-   * @param mode how the operations relate to each other; by default {@code simultaneous}. All nodes
-   *     must run release 0.5; null if absent
+   * @param mode how the operations relate to each other; by default {@code simultaneous}; null if
+   *     absent
    * @param reads the {@code reads} of the transaction's statements. If any of that data has
    *     changed, the error is transaction_conflict; null if absent
    * @param token the token of its reservation, which the request releases; null if absent

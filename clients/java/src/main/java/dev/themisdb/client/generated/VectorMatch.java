@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param score its similarity score
  * @param urn its URN
  * @param doc the document as AQL returns it, without the vector
- * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
- *     absent
+ * @param key its name, or its uuid if it has none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -34,8 +33,7 @@ public record VectorMatch(
    * @param score its similarity score
    * @param urn its URN
    * @param doc the document as AQL returns it, without the vector
-   * @param key its name, or its uuid if it has none. Nodes before release 0.4 leave it out; null if
-   *     absent
+   * @param key its name, or its uuid if it has none; null if absent
    */
   public VectorMatch {
     Objects.requireNonNull(uuid, "uuid");
