@@ -2,35 +2,29 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import re
+from http import HTTPStatus
 from typing import Any
-from urllib.parse import urlsplit
 
 from tools import credentials
+from tools.cluster import process
 
 _TIMEOUT_S = 1.0
 
 
 def ask(endpoint: str, path: str, timeout_s: float = _TIMEOUT_S) -> tuple[int, bytes]:
     """GET a path; returns status and body, (0, b"") when there is no answer in time."""
-    parts = urlsplit(endpoint)
-    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=timeout_s)
     try:
-        connection.request("GET", path, headers=credentials.authorization())
-        answer = connection.getresponse()
-        return answer.status, answer.read()
-    except (OSError, http.client.HTTPException):
+        return process.request("GET", endpoint + path, headers=credentials.authorization(), timeout_s=timeout_s)
+    except ConnectionError:
         return 0, b""
-    finally:
-        connection.close()
 
 
 def ask_json(endpoint: str, path: str, timeout_s: float = _TIMEOUT_S) -> Any:
     """GET a path; returns the JSON of a 200, else None."""
     status, body = ask(endpoint, path, timeout_s)
-    if status != http.client.OK:
+    if status != HTTPStatus.OK:
         return None
     try:
         return json.loads(body)

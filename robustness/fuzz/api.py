@@ -17,11 +17,12 @@ import re
 import subprocess
 import sys
 import tempfile
-import urllib.request
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+
+import httpx
 
 from server.tests.process import Fleet, Node
 
@@ -76,8 +77,7 @@ def fuzz(node: Node, directory: Path, requests: int, seed: int) -> Findings:
 
 def _schema(node: Node, directory: Path) -> Path:
     """Write the node's own specification, with long polls cut short: a fuzzer would spend its time in them."""
-    with urllib.request.urlopen(f"{node.endpoint}/openapi.json") as answer:
-        document = json.load(answer)
+    document = httpx.get(f"{node.endpoint}/openapi.json", timeout=None, trust_env=False).raise_for_status().json()
     # The stream never ends, and has the parameters of the long poll.
     del document["paths"][f"{_CHANGES}/stream"]
     (topology,) = [one for one in document["paths"]["/topology"]["get"]["parameters"] if one.get("name") == "wait_ms"]
@@ -121,8 +121,7 @@ def _run(node: Node, schema: Path, examples: int, seed: int, options: list[str])
 
 
 def _count(node: Node, findings: Findings) -> None:
-    with urllib.request.urlopen(f"{node.endpoint}/metrics") as answer:
-        text = answer.read().decode()
+    text = httpx.get(f"{node.endpoint}/metrics", timeout=None, trust_env=False).raise_for_status().text
     findings.by_status.clear()
     for match in _COUNT.finditer(text):
         status = _STATUS.search(match["labels"])

@@ -5,6 +5,8 @@ from __future__ import annotations
 import argparse
 import sys
 
+import httpx
+
 from tools.codegen.source import SpecError
 from tools.codegen.targets import Spec, load_spec
 from tools.spec.examples import example_faults
@@ -26,7 +28,7 @@ def main(arguments: list[str] | None = None) -> int:
     except SpecError as error:
         print(f"spec: {error}", file=sys.stderr)
         return 1
-    except (RedoclyError, OSError) as error:
+    except (RedoclyError, OSError, httpx.TransportError, httpx.InvalidURL) as error:
         print(f"spec: {error}", file=sys.stderr)
         return 2
 

@@ -6,11 +6,12 @@ with an unknown query parameter. This writes to the server, so use a disposable 
 
 from __future__ import annotations
 
-import http.client
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
+
+import httpx
 
 from tools.codegen.ir import Api, Operation
 from tools.codegen.targets import Spec
@@ -34,14 +35,16 @@ class Verdict:
 
 
 def ask_everything(spec: Spec, base_url: str) -> Iterator[Verdict]:
-    """Send every request to the server at `base_url`; yield a verdict for each. Raises OSError if it is not there."""
+    """Send every request to the server at `base_url`; yield a verdict for each. Raises `httpx.TransportError`."""
     answers = ResponseValidator(spec.document)
-    host = urlsplit(base_url).netloc
-    for operation in _in_order(spec.api):
-        path = _path(operation)
-        for media_type, body in _bodies(operation):
-            yield _ask(answers, host, operation, path, media_type, body)
-        yield _ask(answers, host, operation, f"{path}?unknown=1", *next(_bodies(operation)), refused=True)
+    # A connection for each request, since the server may close one after an error.
+    limits = httpx.Limits(max_keepalive_connections=0)
+    with httpx.Client(base_url=base_url, timeout=_TIMEOUT_S, limits=limits, trust_env=False) as client:
+        for operation in _in_order(spec.api):
+            path = _path(operation)
+            for media_type, body in _bodies(operation):
+                yield _ask(answers, client, operation, path, media_type, body)
+            yield _ask(answers, client, operation, f"{path}?unknown=1", *next(_bodies(operation)), refused=True)
 
 
 def _in_order(api: Api) -> list[Operation]:
@@ -66,7 +69,7 @@ def _bodies(operation: Operation) -> Iterator[tuple[str | None, bytes]]:
 
 def _ask(
     answers: ResponseValidator,
-    host: str,
+    client: httpx.Client,
     operation: Operation,
     target: str,
     media_type: str | None,
@@ -74,17 +77,12 @@ def _ask(
     *,
     refused: bool = False,
 ) -> Verdict:
-    connection = http.client.HTTPConnection(host, timeout=_TIMEOUT_S)
-    try:
-        headers = {} if media_type is None else {"Content-Type": media_type}
-        connection.request(operation.method, target, body or None, headers)
-        response = connection.getresponse()
-        content = response.read()
-    finally:
-        connection.close()
-    found = answers.faults(operation.operation_id, response.status, dict(response.getheaders()), content)
-    if response.status >= 500:
-        found.append(f"{operation.operation_id}: the example is answered {response.status}")
-    if refused and response.status != 400:
-        found.append(f"{operation.operation_id}: an unknown parameter is answered {response.status}, not 400")
-    return Verdict(operation.operation_id, target, response.status, tuple(found))
+    headers = {"Accept-Encoding": "identity"} | ({} if media_type is None else {"Content-Type": media_type})
+    response = client.request(operation.method, target, content=body, headers=headers)
+    received = {name.decode(): value.decode("latin-1") for name, value in response.headers.raw}
+    found = answers.faults(operation.operation_id, response.status_code, received, response.content)
+    if response.status_code >= 500:
+        found.append(f"{operation.operation_id}: the example is answered {response.status_code}")
+    if refused and response.status_code != 400:
+        found.append(f"{operation.operation_id}: an unknown parameter is answered {response.status_code}, not 400")
+    return Verdict(operation.operation_id, target, response.status_code, tuple(found))
