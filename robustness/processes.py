@@ -8,23 +8,19 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-from pathlib import Path
+
+import psutil
 
 from tools.waiting import wait_for
 
 
 def start_time(pid: int) -> int:
-    """Return when a process was started, in clock ticks since the boot; 0 if it is gone or only a zombie."""
-    fields = _fields(pid)
-    return int(fields[19]) if fields and fields[0] not in ("Z", "X") else 0
-
-
-def _fields(pid: int) -> list[str]:
-    """Return the fields of /proc/PID/stat from the state on (proc(5), number 3); none if it is gone."""
-    try:
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    except OSError:
-        return []
+    """Return when a process was started, in milliseconds since the boot; 0 if it is gone or only a zombie."""
+    with contextlib.suppress(psutil.NoSuchProcess):
+        process = psutil.Process(pid)
+        if process.status() not in (psutil.STATUS_ZOMBIE, psutil.STATUS_DEAD):
+            return round((process.create_time() - psutil.boot_time()) * 1000)  # both move when the clock is set
+    return 0
 
 
 def alive(pid: int) -> bool:
@@ -50,9 +46,9 @@ def pause(pid: int, timeout_s: float = 10.0) -> None:
 
 def _is_stopped(pid: int) -> bool:
     try:
-        tasks = list(Path(f"/proc/{pid}/task").iterdir())
-        return all(task.joinpath("stat").read_text().rpartition(")")[2].split()[0] in "Tt" for task in tasks)
-    except OSError:
+        states = {psutil.Process(thread.id).status() for thread in psutil.Process(pid).threads()}
+        return states <= {psutil.STATUS_STOPPED, psutil.STATUS_TRACING_STOP}
+    except psutil.NoSuchProcess:
         return True
 
 

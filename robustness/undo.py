@@ -14,7 +14,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 from types import TracebackType
 from typing import IO, Final, Literal, Self
@@ -22,6 +21,7 @@ from typing import IO, Final, Literal, Self
 import msgspec
 
 from robustness.processes import start_time
+from tools.waiting import wait_for
 
 _CLOSE_TIMEOUT_S: Final = 60.0
 _RUN_TIMEOUT_S: Final = 20.0
@@ -71,13 +71,12 @@ class Action(msgspec.Struct, frozen=True):
 
     def _signal(self, number: signal.Signals) -> None:
         pid, started = int(self.words[0]), int(self.words[1])
-        deadline_s = time.monotonic() + _GONE_TIMEOUT_S
-        while start_time(pid) == started:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, number)
-            if number != signal.SIGKILL or time.monotonic() > deadline_s:
-                return
-            time.sleep(_POLL_S)
+        if not started or start_time(pid) != started:
+            return
+        with contextlib.suppress(ProcessLookupError, TimeoutError):
+            os.kill(pid, number)
+            if number == signal.SIGKILL:
+                wait_for(lambda: start_time(pid) != started, f"process {pid} to be gone", _GONE_TIMEOUT_S, _POLL_S)
 
 
 class Undo:

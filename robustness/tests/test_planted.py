@@ -20,10 +20,10 @@ from robustness.checkers import second_opinion
 from robustness.cluster import Cluster
 from robustness.faults import FaultContext, Requirement
 from robustness.history import Recorder, now
-from robustness.processes import start_time
 from robustness.tests.toy import HOST, PLANTS
 from robustness.timeline import Timeline
 from robustness.undo import Undo
+from tools.cluster.process import record
 from tools.cluster.state import ClusterState, NodeState
 
 CAUGHT_BY = {
@@ -73,11 +73,11 @@ def _toy(plant: str, directory: Path, undo: Undo) -> Iterator[Cluster]:
                 data=str(directory),
                 log=str(directory / "log"),
                 settings={},
-                pid=process.pid,
-                started=start_time(process.pid),
             )
             for number in (1, 2)
         ]
+        for node in nodes:
+            record(node, process.pid)
         cluster = Cluster(ClusterState(dir=str(directory), nodes=nodes), undo)
         while not cluster.nodes["toy-1"].ready():
             assert process.poll() is None
