@@ -7,6 +7,7 @@ import json
 import signal
 import time
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from tools import credentials, node_keys, ports
 from tools.cluster import forming
 from tools.cluster import process as nodes
 from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
+from tools.waiting import wait_for
 
 _COMPACTED_TIMEOUT_S = 600
 _COMPACTED_QUIET_S = 12
@@ -104,18 +106,20 @@ class Cluster:
 
     def wait_balanced(self) -> None:
         """Wait until the leaders are balanced and stable, or until the timeout."""
-        deadline_s = time.monotonic() + _BALANCED_TIMEOUT_S
         before: Mapping[str, str] = {}
         since_s = time.monotonic()
-        while time.monotonic() < deadline_s:
+
+        def is_stable() -> bool:
+            nonlocal before, since_s
             led = self.leaders().of_shard
-            now_s = time.monotonic()
             counts = [sum(leader == node.id for leader in led.values()) for node in self.nodes]
             if led != before or max(counts) - min(counts) > 1:
-                before, since_s = led, now_s
-            elif now_s - since_s >= _BALANCED_S:
-                return
-            time.sleep(_POLL_S)
+                before, since_s = led, time.monotonic()
+                return False
+            return time.monotonic() - since_s >= _BALANCED_S
+
+        with suppress(TimeoutError):
+            wait_for(is_stable, "balanced leaders", _BALANCED_TIMEOUT_S, _POLL_S)
 
     def spread(
         self, folder: Path, name: str, keys: Sequence[str], made: Mapping[int, bytes] | None = None
@@ -246,10 +250,15 @@ def terms(state: ClusterState) -> int:
 
 def wait_for_compactions(state: ClusterState) -> None:
     """Wait until the nodes write no more SST files, so that one step does not pay for the one before."""
-    began_s = changed_s = time.monotonic()
+    changed_s = time.monotonic()
     known: set[Path] = set()
-    while time.monotonic() < min(changed_s + _COMPACTED_QUIET_S, began_s + _COMPACTED_TIMEOUT_S):
+
+    def is_quiet() -> bool:
+        nonlocal known, changed_s
         files = {file for node in state.nodes for file in Path(node.data, "data").glob("*.sst")}
         if files != known:
             known, changed_s = files, time.monotonic()
-        time.sleep(_COMPACTED_POLL_S)
+        return time.monotonic() - changed_s >= _COMPACTED_QUIET_S
+
+    with suppress(TimeoutError):
+        wait_for(is_quiet, "the end of compactions", _COMPACTED_TIMEOUT_S, _COMPACTED_POLL_S)

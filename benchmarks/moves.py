@@ -19,6 +19,7 @@ from benchmarks.load.paced import LoadReport, Plan, quantile
 from benchmarks.load.preload import BATCH, check_batch, fill
 from benchmarks.servers import ServerError
 from tools.cluster import process as nodes
+from tools.waiting import wait_for
 
 _DOCUMENT_BYTES: Final = 1000
 _CLIENT_KEYS: Final = 5000
@@ -183,8 +184,4 @@ def _post(cluster: clusters.Cluster, path: str, body: dict[str, object]) -> None
 
 
 def _wait(is_done: Callable[[], bool]) -> None:
-    give_up_s = time.monotonic() + _TIMEOUT_S
-    while not is_done():
-        if time.monotonic() > give_up_s:
-            raise ServerError(f"a transfer had not ended after {_TIMEOUT_S:.0f} s")
-        time.sleep(_POLL_S)
+    wait_for(is_done, "a transfer to end", _TIMEOUT_S, _POLL_S)

@@ -10,7 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 
 import psutil
-from tenacity import RetryError, Retrying, retry_if_result, stop_after_delay, wait_fixed
+
+from tools.waiting import wait_for
 
 _CPUCLOCK_SCHED = 2
 """With a process id, it makes the clock id that clock_getcpuclockid(3) returns on Linux."""
@@ -99,13 +100,13 @@ def wait_until_quiet(*roots: int, timeout_s: float = 5.0) -> None:
     """Wait until processes are idle, so that flushes and compactions are charged to the load."""
     before_s = -math.inf
 
-    def is_busy() -> bool:
+    def is_quiet() -> bool:
         nonlocal before_s
         earlier_s, before_s = before_s, cpu_s_of(roots)
-        return before_s - earlier_s > _QUIET_SHARE * _QUIET_POLL_S * len(roots)
+        return before_s - earlier_s <= _QUIET_SHARE * _QUIET_POLL_S * len(roots)
 
-    with suppress(RetryError):
-        Retrying(retry=retry_if_result(bool), wait=wait_fixed(_QUIET_POLL_S), stop=stop_after_delay(timeout_s))(is_busy)
+    with suppress(TimeoutError):
+        wait_for(is_quiet, "idle processes", timeout_s, _QUIET_POLL_S)
 
 
 def idle_cores(roots: Sequence[int], sample_s: float) -> float:

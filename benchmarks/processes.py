@@ -12,7 +12,6 @@ import statistics
 import subprocess
 import sys
 import tempfile
-import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
@@ -23,10 +22,11 @@ from typing import Any
 from benchmarks import process
 from benchmarks.clusters import Leaders
 from benchmarks.load import documents, mixed, preload, requests, wrk
-from benchmarks.servers import HOST, ServerError, ask
+from benchmarks.servers import HOST, ask
 from themis import ThemisClient
 from themis.placement import TokenTable
 from tools import ports
+from tools.waiting import wait_for
 
 _SHARDS = 8
 _START_TIMEOUT_S = 120.0
@@ -68,16 +68,17 @@ class _Machine:
 
 
 def _balanced_topology(port: int, processes: int, log: Path) -> Any:
-    deadline_s = time.monotonic() + _START_TIMEOUT_S
-    while time.monotonic() < deadline_s:
+    def balanced() -> Any:
         with suppress(OSError):  # it does not listen yet
             topology = json.loads(ask(port, "GET", "/topology")[1])
             led = Counter(shard["leader"] for shard in topology["shards"])
             is_even = None not in led and set(led.values()) == {_SHARDS // processes}
             if is_even and not json.loads(ask(port, "GET", "/api/admin/status")[1])["findings"]:
                 return topology
-        time.sleep(0.5)
-    raise ServerError(f"the shards were not spread over {processes} processes:\n{log.read_text()[-2000:]}")
+        return None
+
+    what = f"the shards to be spread over {processes} processes"
+    return wait_for(balanced, what, _START_TIMEOUT_S, 0.5, details=lambda: log.read_text()[-2000:])
 
 
 @contextmanager

@@ -25,6 +25,7 @@ from robustness.suites.keys import KeySuite
 from robustness.timeline import FaultInterval, Timeline
 from robustness.workloads import loads
 from robustness.workloads.callers import NAMESPACE
+from themis_server.polling import poll
 
 RECOVERY: Final = "recovery"
 _POLL_S: Final = 0.05
@@ -173,8 +174,7 @@ async def _enough(work: Suite) -> None:
     """Wait until a round has enough load, up to a timeout."""
     with contextlib.suppress(TimeoutError):
         async with asyncio.timeout(_LONGER_S):
-            while not work.has_enough():
-                await asyncio.sleep(_POLL_S)
+            await poll(work.has_enough, _POLL_S)
 
 
 async def _attempt(what: str, work: Awaitable[object]) -> list[str]:

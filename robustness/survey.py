@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 import msgspec
+from tenacity import (
+    AsyncRetrying,
+    retry_if_exception_type,
+    retry_if_result,
+    stop_after_delay,
+    wait_fixed,
+)
 
 from robustness.checkers.replicas import ReplicaEntity, checksum
 from robustness.checkers.sets import ListedKey
@@ -76,21 +81,20 @@ async def when_quiet(
     Raises:
         SurveyFailed: A node still fails to list its contents at the timeout.
     """
-    deadline_s = time.monotonic() + timeout_s
-    while True:
-        try:
-            by_node = {
-                node_id: [copy for name in collections for copy in await listing(endpoint, name, "eventual")]
-                for node_id, endpoint in endpoints.items()
-            }
-        except SurveyFailed:
-            if time.monotonic() > deadline_s:
-                raise
-        else:
-            alike = len({checksum(copies) for copies in by_node.values()}) <= 1
-            if alike or time.monotonic() > deadline_s:
-                return by_node
-        await asyncio.sleep(_POLL_S)
+
+    async def contents() -> dict[str, list[ReplicaEntity]]:
+        return {
+            node_id: [copy for name in collections for copy in await listing(endpoint, name, "eventual")]
+            for node_id, endpoint in endpoints.items()
+        }
+
+    return await AsyncRetrying(
+        retry=retry_if_exception_type(SurveyFailed)
+        | retry_if_result(lambda by_node: len({checksum(copies) for copies in by_node.values()}) > 1),
+        stop=stop_after_delay(timeout_s),
+        wait=wait_fixed(_POLL_S),
+        retry_error_callback=lambda state: state.outcome and state.outcome.result(),
+    )(contents)
 
 
 def listed(copies: Sequence[ReplicaEntity]) -> list[ListedKey]:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import http.client
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from math import inf
 from pathlib import Path
 from random import Random
 from typing import Any, Final, NamedTuple
@@ -17,6 +17,7 @@ from benchmarks.load.orders import NAMESPACE, Index
 from benchmarks.load.rows import Rows, fill
 from benchmarks.peers.postgres import Server
 from tools.demo.entities import uuid5
+from tools.waiting import wait_for
 
 STATUSES: Final = ("open", "paid", "shipped", "delivered", "returned")
 POST_TAGS: Final = ("query", "news", "review", "howto", "offtopic")
@@ -186,9 +187,7 @@ def load_themis(port: int, tables: list[Rows], *, is_other_build: bool = False) 
         if status != http.client.ACCEPTED:
             raise servers.ServerError(f"an index on {collection} returned {status}: {answer[:300]!r}")
         building.append(Index(port, collection, f"index{number}"))
-    for index in building:
-        while index.progress() < 1:
-            time.sleep(_POLL_S)
+    wait_for(lambda: all(index.progress() >= 1 for index in building), "the indexes", inf, _POLL_S)
 
 
 def load_postgres(server: Server, tables: list[Rows]) -> None:

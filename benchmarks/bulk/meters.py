@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import re
-import time
 from collections import defaultdict
 from collections.abc import Sequence
+from math import inf
 from pathlib import Path
 from typing import Final, Protocol, TypeAlias
 
 from benchmarks import process
 from benchmarks.budgets.nodes import PACKAGE_ROOT, Build, write_program
 from benchmarks.capacity import mails
+from tools.waiting import wait_for
 
 _METRIC_TOTALS: Final = re.compile(
     r"/observability/\w+\.py:(Distribution\._combine|OperationMetrics\.(requests|errors))"
@@ -77,11 +78,14 @@ class WriteMeter:
 
     def read(self, pids: Sequence[int]) -> Usage:
         """Wait until the writes end, and return them by node, in multiples of a document's size."""
-        before = self._total(pids)
-        time.sleep(_SETTLE_S)
-        while (total := self._total(pids)) > before + _IDLE_BYTES_MAX:
-            before = total
-            time.sleep(_SETTLE_S)
+        total = -inf
+
+        def is_idle() -> bool:
+            nonlocal total
+            before, total = total, self._total(pids)
+            return total <= before + _IDLE_BYTES_MAX
+
+        wait_for(is_idle, "the writes to end", inf, _SETTLE_S)
         return {f"process {pid}": size / mails.DOCUMENT_BYTES for pid, size in self._written.items()}
 
     def _total(self, pids: Sequence[int]) -> int:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import subprocess
-import time
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
@@ -16,6 +16,7 @@ from tools import node_keys, tree
 from tools.cluster import forming, usage
 from tools.cluster import process as nodes
 from tools.cluster.state import ClusterState, NodeState
+from tools.waiting import wait_for
 
 _TIMEOUT_S: Final = 4 * 3600
 _REQUEST_TIMEOUT_S: Final = 120
@@ -128,10 +129,8 @@ class CapacityOperations:
         with self.client() as db:
             db.drop_collection(mails.NAME)
         self._kinds.clear()
-        deadline_s = time.monotonic() + _FREED_TIMEOUT_S
-        # A timeout misses the goal, but the later steps can still be measured.
-        while self.disk_bytes() > left_bytes_max and time.monotonic() < deadline_s:
-            time.sleep(_POLL_S)
+        with suppress(TimeoutError):  # it misses the goal, but the later steps can still be measured
+            wait_for(lambda: self.disk_bytes() <= left_bytes_max, "free disk space", _FREED_TIMEOUT_S, _POLL_S)
         return 0
 
     def restore(self) -> int:
@@ -170,12 +169,8 @@ class CapacityOperations:
         return ThemisClient(self.endpoints, timeout=_TIMEOUT_S)
 
     def _get(self, path: str, node: NodeState | None = None) -> Any:
-        deadline_s = time.monotonic() + _REQUEST_TIMEOUT_S
-        while (found := nodes.ask_json(node or self._state.nodes[0], path)) is None:
-            if time.monotonic() > deadline_s:
-                raise ServerError(f"GET {path} failed")
-            time.sleep(_POLL_S)
-        return found
+        asked = node or self._state.nodes[0]
+        return wait_for(lambda: nodes.ask_json(asked, path), f"an answer to GET {path}", _REQUEST_TIMEOUT_S, _POLL_S)
 
     def _admin(self, *arguments: str) -> None:
         command = [

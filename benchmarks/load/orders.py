@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import http.client
-import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from math import inf
 from pathlib import Path
 from typing import Any, Final
 
@@ -14,6 +14,7 @@ import msgspec
 from benchmarks import servers
 from benchmarks.load.rows import Rows
 from tools.demo.entities import uuid5
+from tools.waiting import wait_for
 
 NAMESPACE: Final = "shop"
 ORDERS_PER_CUSTOMER: Final = 10
@@ -80,8 +81,7 @@ class Index:
     def build(self) -> None:
         """Create it, and wait until it is ready."""
         self.create()
-        while self.progress() < 1:
-            time.sleep(_ASK_EVERY_S)
+        wait_for(lambda: self.progress() >= 1, "the index", inf, _ASK_EVERY_S)
 
     def _ask(self, method: str, behind: str, expected: int, body: bytes | None = None) -> Any:
         path = f"/namespaces/{NAMESPACE}/collections/{self.collection}/indexes{behind}"

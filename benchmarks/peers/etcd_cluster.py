@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import subprocess
-import time
 from base64 import b64encode
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
@@ -19,6 +18,7 @@ from benchmarks import rounds, servers
 from benchmarks.load import documents, requests, wrk
 from benchmarks.peers.etcd import built, go_program
 from tools import ports
+from tools.waiting import wait_for
 
 MEMBERS = 3
 GRPC_CONNECTIONS = 8
@@ -98,11 +98,7 @@ def etcd_cluster(programs: Path, scratch: Path) -> Iterator[EtcdCluster]:
 def _leader(members: Sequence[servers.RunningServer]) -> int:
     """Wait until a member says that it leads; returns its port."""
     healthy = servers.answers("/health")
-    deadline_s = time.monotonic() + _START_S
-    while not all(healthy(member.port) for member in members):
-        if time.monotonic() > deadline_s:
-            raise servers.ServerError(f"the etcd servers were not healthy after {_START_S:.0f} s")
-        time.sleep(_POLL_S)
+    wait_for(lambda: all(healthy(member.port) for member in members), "healthy etcd servers", _START_S, _POLL_S)
     for member in members:
         status = msgspec.json.decode(servers.ask(member.port, "POST", "/v3/maintenance/status", b"{}")[1])
         if status["leader"] == status["header"]["member_id"]:

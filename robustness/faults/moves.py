@@ -11,12 +11,14 @@ import re
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any, Final
 
 from robustness.cluster import Node
 from robustness.faults import FaultContext, Requirement, blocking
-from robustness.model_based.client import Request, send
+from robustness.model_based.client import Request, resend, send
 from robustness.model_based.nodes import SharedNodes
+from tools.waiting import wait_for
 
 _REBALANCE: Final = "/api/admin/rebalance"
 _CYCLE: Final = ("split", "rollback", "rollback", "rebalance", "merge", "rollback", "merge")
@@ -133,21 +135,23 @@ class Moves:
         context.note(f"{move['source']} to {move['target']}, {phase}: killed {victim}, the {role}")
 
     def _ask(self, method: str, path: str, body: Any = None) -> Any:
-        deadline_s = time.monotonic() + _TIMEOUT_S
-        while True:
-            response = send(self._nodes.endpoint(0), Request(method, path, body))
-            if response.status == 200:
-                return response.body
-            if not (self._crashes and response.is_transient) or time.monotonic() > deadline_s:
-                raise MoveFailed(f"{method} {path} answers {response.status}: {response.body}")
-            time.sleep(_POLL_S)
+        response = resend(
+            lambda: send(self._nodes.endpoint(0), Request(method, path, body)),
+            lambda response: bool(self._crashes) and response.is_transient,
+            _TIMEOUT_S,
+            _POLL_S,
+        )
+        if response.status != 200:
+            raise MoveFailed(f"{method} {path} answers {response.status}: {response.body}")
+        return response.body
 
 
 def _logs_a_commit(logged: Mapping[Node, int]) -> bool:
     """Wait until a node logs that a range has changed its owner, after the given place in its log."""
-    deadline_s = time.monotonic() + _COMMIT_TIMEOUT_S
-    while time.monotonic() < deadline_s:
-        if any(_COMMIT.search(node.read_log(since)) for node, since in logged.items()):
-            return True
-        time.sleep(_AIMING_POLL_S)
+
+    def is_logged() -> bool:
+        return any(_COMMIT.search(node.read_log(since)) for node, since in logged.items())
+
+    with suppress(TimeoutError):
+        return wait_for(is_logged, "a commit in a log", _COMMIT_TIMEOUT_S, _AIMING_POLL_S)
     return False

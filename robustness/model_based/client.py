@@ -8,6 +8,14 @@ from collections.abc import Callable, Mapping
 from typing import Any, Final, NamedTuple
 from urllib.parse import quote, urlsplit
 
+from tenacity import (
+    RetryError,
+    Retrying,
+    retry_if_result,
+    stop_after_delay,
+    wait_fixed,
+)
+
 from robustness.model_based.data import NAMESPACE, Collection
 from robustness.model_based.oracle import shown
 
@@ -66,6 +74,19 @@ def _spelled(body: Any) -> str:
     if len(compact) % 3 == 1:
         return json.dumps(body, indent="\t", separators=(" ,", " : "))
     return json.dumps(body).replace('"kind":', '"k\\u0069nd":').replace('"group":', '"\\u0067roup":')
+
+
+def resend(
+    attempt: Callable[[], Response], should_repeat: Callable[[Response], bool], timeout_s: float, every_s: float
+) -> Response:
+    """Repeat an attempt while its response calls for that, up to a timeout; return the last response."""
+    try:
+        return Retrying(
+            retry=retry_if_result(should_repeat), stop=stop_after_delay(timeout_s), wait=wait_fixed(every_s)
+        )(attempt)
+    except RetryError as error:
+        last: Response = error.last_attempt.result()
+        return last
 
 
 def send(endpoint: str, request: Request, meanwhile: Callable[[], None] = lambda: None) -> Response:

@@ -15,7 +15,7 @@ from random import Random
 from typing import Any, Final, Literal, get_args
 
 from robustness.model_based.builder import AQL
-from robustness.model_based.client import Request, Response, send
+from robustness.model_based.client import Request, Response, resend, send
 from robustness.model_based.model import lifecycle as model
 from robustness.model_based.model.lifecycle import LIVE, Change, State, Statement
 from robustness.model_based.nodes import Nodes
@@ -96,12 +96,12 @@ class Race:
 
     def _execute(self, request: Request, node: int) -> Response:
         """Send the statement, and again only while the answer says that it had no effect."""
-        deadline_s = time.monotonic() + WAIT_MAX_S
-        while True:
-            response = send(self._nodes.endpoint(node), request)
-            if response.code != "namespace_converting" or time.monotonic() > deadline_s:
-                return response
-            time.sleep(_POLL_S)
+        return resend(
+            lambda: send(self._nodes.endpoint(node), request),
+            lambda response: response.code == "namespace_converting",
+            WAIT_MAX_S,
+            _POLL_S,
+        )
 
     def _await_progress(self, running: Future[Response]) -> None:
         def has_written() -> bool:

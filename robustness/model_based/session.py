@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
@@ -12,7 +11,7 @@ from random import Random
 from typing import Any, Final
 
 from robustness.model_based.builder import Query
-from robustness.model_based.client import COLLECTIONS, IDEMPOTENCY_KEY, Request, Response, entity_path, send
+from robustness.model_based.client import COLLECTIONS, IDEMPOTENCY_KEY, Request, Response, entity_path, resend, send
 from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import Collection, Index, vertex_ids
 from robustness.model_based.model.database import Database
@@ -334,13 +333,16 @@ class Session:
 
     def retry(self, request: Request, node: int | None = None, final: str | None = None) -> Response:
         """Send a request until its answer is definite or has the `final` code, or time runs out."""
-        deadline_s = time.monotonic() + WAIT_MAX_S
-        while True:
-            response = self._send(request, self.node if node is None else node)
-            if not response.is_transient or response.code == final or time.monotonic() > deadline_s:
-                return response
+
+        def should_repeat(response: Response) -> bool:
+            if not response.is_transient or response.code == final:
+                return False
             self.counts["retries"] += 1
-            time.sleep(_RETRY_S)
+            return True
+
+        return resend(
+            lambda: self._send(request, self.node if node is None else node), should_repeat, WAIT_MAX_S, _RETRY_S
+        )
 
     def _send(self, request: Request, node: int, meanwhile: Callable[[], None] = lambda: None) -> Response:
         response = send(self._nodes.endpoint(node), request, meanwhile)

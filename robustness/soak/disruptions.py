@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import itertools
 import threading
-import time
 from collections import Counter
-from typing import Final
+from contextlib import suppress
+from typing import Any, Final
 
 from robustness.cluster import Cluster, Node
 from tools.cluster import process
 from tools.cluster.state import ClusterError
+from tools.waiting import wait_for
 
 SURVIVORS: Final = 2
 """So many nodes are never killed, because a restart hides a leak."""
@@ -35,11 +36,17 @@ def disrupt(cluster: Cluster, pause_s: float, stop: threading.Event, counts: Cou
 
 
 def _await_moves(node: Node) -> int:
-    deadline_s = time.monotonic() + _TIMEOUT_S
-    while (status := process.ask_json(node.state, _REBALANCE) or {}).get("state") != "done":
-        if status.get("state") == "failed" or time.monotonic() > deadline_s:
-            raise ClusterError(f"the rebalance did not finish: {status}")
-        time.sleep(1)
+    status: dict[str, Any] = {}
+
+    def has_ended() -> bool:
+        nonlocal status
+        status = process.ask_json(node.state, _REBALANCE) or {}
+        return status.get("state") in ("done", "failed")
+
+    with suppress(TimeoutError):
+        wait_for(has_ended, "the rebalance", _TIMEOUT_S, 1)
+    if status.get("state") != "done":
+        raise ClusterError(f"the rebalance did not finish: {status}")
     return len(status["moves"])
 
 

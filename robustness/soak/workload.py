@@ -11,6 +11,7 @@ from typing import Any, Final
 
 import themis
 from robustness.checkers import Verdict, verdict
+from tools.waiting import wait_for
 
 _ACCOUNTS: Final = 200
 _BALANCE: Final = 1000
@@ -82,12 +83,11 @@ class SoakWorkload:
     def check(self) -> Verdict:
         """Judge the run and the final data, after `send` has returned."""
         self._audit()
-        problems, deadline_s = self._problems, time.monotonic() + _FEED_TIMEOUT_S
-        while self._mirror != dict(self._db.query("FOR a IN accounts RETURN [a._key, a.balance]")):
-            if time.monotonic() > deadline_s:
-                problems.append("the feed's copy differs from the accounts")
-                break
-            time.sleep(1)
+        problems, balances = self._problems, "FOR a IN accounts RETURN [a._key, a.balance]"
+        try:
+            wait_for(lambda: self._mirror == dict(self._db.query(balances)), "the feed's copy", _FEED_TIMEOUT_S, 1)
+        except TimeoutError:
+            problems.append("the feed's copy differs from the accounts")
         stored = zip(self._expected.items(), self._db.batch_get("document", "notes", list(self._expected)), strict=True)
         problems += [f"{key} differs from its last write" for (key, note), found in stored if found != note]
         problems += [f"no {name} succeeded" for name in self._operations if not self.counts[name]]

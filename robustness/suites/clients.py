@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
@@ -18,6 +17,7 @@ from robustness.workloads.callers import MODEL, NAMESPACE
 from robustness.workloads.loads import WorkloadContext
 from robustness.workloads.transactions import Method, TransactionClient
 from themis import AsyncThemisClient
+from themis_server.polling import poll, stop_after
 
 SETTLE_TIMEOUT_S: Final = 60.0
 _SUCCESSES_MIN: Final = 5
@@ -79,12 +79,13 @@ class ClientGroup:
 
     async def judge_locks(self) -> Verdict:
         """Wait for recovery to resolve all write intents, up to a timeout, and check that none is left."""
-        deadline_s = time.monotonic() + SETTLE_TIMEOUT_S
-        while True:
-            intents = await self.metric(locks.GAUGE)
-            if set(intents.values()) == {0} or time.monotonic() > deadline_s:
-                return locks.check(intents)
-            await asyncio.sleep(_POLL_S)
+        intents = await poll(
+            lambda: self.metric(locks.GAUGE),
+            _POLL_S,
+            stop_after(SETTLE_TIMEOUT_S),
+            until=lambda intents: set(intents.values()) == {0},
+        )
+        return locks.check(intents)
 
     async def metric(self, name: str) -> dict[str, int | None]:
         """Read a metric of each node."""

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections.abc import Mapping
 from typing import Final
 
@@ -12,6 +10,7 @@ from robustness.history import Step
 from robustness.workloads.callers import MODEL
 from robustness.workloads.transactions import Method, TransactionClient
 from themis import AsyncThemisClient
+from themis_server.polling import poll, stop_after
 
 _HOSTS: Final = [f"host-{number}" for number in range(12)]
 _FIRST_MS: Final = 1_767_225_600_000
@@ -66,13 +65,17 @@ class ExpiryWorkload:
 
     async def judge(self, db: AsyncThemisClient, timeout_s: float) -> Verdict:
         """Wait until the expired documents are gone; the others must all be there. `checked` counts the pairs."""
-        deadline_s = time.monotonic() + timeout_s
-        while True:
-            found = {one.key async for one in db.iterate(self._collection)}
-            expired = sorted(key for key in found if key.startswith("expired"))
-            if not expired or time.monotonic() > deadline_s:
-                break
-            await asyncio.sleep(_POLL_S)
+
+        async def keys() -> set[str]:
+            return {one.key async for one in db.iterate(self._collection)}
+
+        found = await poll(
+            keys,
+            _POLL_S,
+            stop_after(timeout_s),
+            until=lambda found: not any(key.startswith("expired") for key in found),
+        )
+        expired = sorted(key for key in found if key.startswith("expired"))
         lost = sorted({f"kept-{number}" for number in range(self._written)} - found)
         problems = [*(f"{key} is lost" for key in lost), *(f"{key} is there after {timeout_s:g} s" for key in expired)]
         return verdict("expiry", problems, self._written)
