@@ -106,7 +106,7 @@ class S3Storage:
             stop=stop_after_attempt(len(BACKOFF_S) + 1),
             reraise=True,
         )
-        return retrying(self._attempt, verb, path, request)
+        return retrying(lambda: self._attempt(verb, path, request))
 
     def _attempt(self, verb: str, path: str, request: Callable[[], T]) -> T:
         with self._reporting(verb, path):
