@@ -211,7 +211,7 @@
 
 - name: keys-forgotten-after-a-moment
   about: Seconds are treated as milliseconds, so idempotency keys expire a thousand times too early.
-  file: themis_server/node/services.py
+  file: themis_server/node/wiring/services.py
   find: "        config.idempotency.retention_ms,"
   replace: "        config.idempotency.retention_s // 100,"
   cases:

@@ -174,7 +174,7 @@ class Agent:
             await asyncio.sleep(_TRY_AGAIN_S)
 
     async def _keep_up(self) -> None:
-        """Do for the shards led here what `node.maintenance` does, with a short change feed retention."""
+        """Do for the shards led here what `node.background.maintenance` does, with a short change feed retention."""
         measuring = SizeBackfill(self._process.node.state.snapshot)
         while True:
             await rules.activate(self._process.replicas.values(), self.view)

@@ -18,8 +18,8 @@ from themis_server.cli import announcement, systemd
 from themis_server.cli.output import print_text
 from themis_server.config import Config, warnings
 from themis_server.node import Node
-from themis_server.node.first_start import instructions
-from themis_server.node.memory_guard import guard_memory
+from themis_server.node.monitors.memory_guard import guard_memory
+from themis_server.node.startup.first_start import instructions
 from themis_server.observability import log
 from themis_server.observability.confidential import hide_user_data
 from themis_server.portability import limit_retained_memory

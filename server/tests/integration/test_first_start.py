@@ -147,7 +147,7 @@ def test_a_first_start_that_is_killed_at_each_step_ends_secure(fleet: Fleet) -> 
     for step in (
         "security.default_tls.rename_durably",  # the CA is half made
         "security.default_tls.write_private",
-        "node.admin_reset.write_private",  # the cluster exists, and is open
+        "node.startup.admin_reset.write_private",  # the cluster exists, and is open
         "admin.users.Users.reset_admin",  # the password is written, but not set
         "gateway.access.AccessControl.report",  # it is set
     ):

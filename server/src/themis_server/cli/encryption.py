@@ -91,7 +91,7 @@ def encrypt(arguments: argparse.Namespace) -> int:
     """Encrypt the data directory of a stopped node."""
     try:
         config = load_node_config(arguments)
-        from themis_server.node import encryption
+        from themis_server.node.storage import encryption
 
         encryption.encrypt(config.node.data_path, config.encryption, SystemClock().unix_ms(), _print_line)
     except (ConfigError, DataDirectoryError) as error:

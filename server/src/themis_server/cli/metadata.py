@@ -20,7 +20,7 @@ def write_back(arguments: argparse.Namespace) -> int:
     """Write a stopped node's metadata back to a restored etcd; a dry run without --yes."""
     try:
         config = load_config(arguments).config
-        from themis_server.node import writeback
+        from themis_server.node.recovery import writeback
 
         try:
             asyncio.run(

@@ -36,7 +36,7 @@ _CONFIRM: Final = "--yes-data-may-be-lost"
 def survey(arguments: argparse.Namespace) -> int:
     """Print the state of a stopped node's data directory as JSON."""
     from themis_server.metadata import recovery as decisions
-    from themis_server.node import recovery
+    from themis_server.node.recovery import quorum_loss as recovery
 
     try:
         found = recovery.survey(arguments.data, _encryption(arguments))
@@ -65,7 +65,7 @@ def plan(arguments: argparse.Namespace) -> int:
 def apply(arguments: argparse.Namespace) -> int:
     """Apply a plan to a stopped node's data directory; without the confirmation flag, only print it."""
     from themis_server.metadata import recovery as decisions
-    from themis_server.node import recovery
+    from themis_server.node.recovery import quorum_loss as recovery
 
     try:
         saved_plan = decisions.decode(_read_file(arguments.plan), decisions.Plan, str(arguments.plan))

@@ -20,7 +20,7 @@ _UPGRADE_S: Final = 60
 class Feature(Enum):
     """A gated feature: its description and this release, as in `SCRIPTS = "scripts", "0.8"`.
 
-    Features of earlier releases need no gate: see `node.upgrade_gate`.
+    Features of earlier releases need no gate: see `node.membership.upgrade_gate`.
     """
 
 

@@ -39,43 +39,49 @@ from themis_server.metadata.store import MetadataStore
 from themis_server.metadata.topology import Node as Entry
 from themis_server.metadata.topology import NodeReport, Topology, TopologyView
 from themis_server.metadata.topology_manager import load_or_create
-from themis_server.node import descriptors, upgrade_gate
-from themis_server.node.admin_reset import AdminReset
-from themis_server.node.catalog_cleanup import clean_catalog
-from themis_server.node.cluster_gauges import ClusterSources
-from themis_server.node.components import Components
-from themis_server.node.driver_observer import DriverObserver
-from themis_server.node.enrollment import Enrollment
-from themis_server.node.external_store import EtcdService, check_store_kind, initial_groups, open_external_store
-from themis_server.node.first_start import FirstStart, renew_certificate
-from themis_server.node.gauges import Gauges
-from themis_server.node.group_stats import GroupStatsCollector
-from themis_server.node.health import HealthMonitor
-from themis_server.node.history_file import HistoryFile
-from themis_server.node.join import build_join_service, receive_metadata
-from themis_server.node.leaders import LeaderTracker
-from themis_server.node.local_host import local_host
-from themis_server.node.maintenance import ShardMaintenance
-from themis_server.node.membership import MembershipMonitor
-from themis_server.node.metadata_service import MetadataService, NodeCallbacks
-from themis_server.node.peer_port import AddressBook, PeerAuthorizer, PeerPort, bind
-from themis_server.node.preflight import check_start
-from themis_server.node.promotion_restart import finish_promotion
-from themis_server.node.refusals import update_refusal
+from themis_server.node.background.catalog_cleanup import clean_catalog
+from themis_server.node.background.maintenance import ShardMaintenance
+from themis_server.node.membership import upgrade_gate
+from themis_server.node.membership.enrollment import Enrollment
+from themis_server.node.membership.join import build_join_service, receive_metadata
+from themis_server.node.membership.peer_port import AddressBook, PeerAuthorizer, PeerPort, bind
+from themis_server.node.membership.refusals import update_refusal
+from themis_server.node.membership.removal import MembershipMonitor
+from themis_server.node.membership.topology_entry import placeholder_topology, topology_entry
+from themis_server.node.metadata.external_store import (
+    EtcdService,
+    check_store_kind,
+    initial_groups,
+    open_external_store,
+)
+from themis_server.node.metadata.service import MetadataService, NodeCallbacks
+from themis_server.node.monitors.cluster_gauges import ClusterSources
+from themis_server.node.monitors.gauges import Gauges
+from themis_server.node.monitors.health import HealthMonitor
+from themis_server.node.monitors.history_file import HistoryFile
+from themis_server.node.monitors.reporter import NodeReporter
+from themis_server.node.monitors.watchdog import EventLoopWatchdog
 from themis_server.node.reload import reload_config
-from themis_server.node.repair import RepairComponents
-from themis_server.node.replica_manager import GroupFactory, ReplicaManager
-from themis_server.node.replication import ReplicationService
-from themis_server.node.reporter import NodeReporter
-from themis_server.node.request_limits import dispatch_limits
-from themis_server.node.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
-from themis_server.node.services import build_services, client_tls
-from themis_server.node.site import SiteComponents
-from themis_server.node.storage_jobs import storage_jobs
-from themis_server.node.stores import open_stores
+from themis_server.node.replicas.driver_observer import DriverObserver
+from themis_server.node.replicas.group_stats import GroupStatsCollector
+from themis_server.node.replicas.leaders import LeaderTracker
+from themis_server.node.replicas.local_host import local_host
+from themis_server.node.replicas.manager import GroupFactory, ReplicaManager
+from themis_server.node.replicas.repair import RepairComponents
+from themis_server.node.replicas.replication import ReplicationService
+from themis_server.node.replicas.request_limits import dispatch_limits
+from themis_server.node.standby.promotion_restart import finish_promotion
+from themis_server.node.startup.admin_reset import AdminReset
+from themis_server.node.startup.first_start import FirstStart, renew_certificate
+from themis_server.node.startup.preflight import check_start
+from themis_server.node.storage import descriptors
+from themis_server.node.storage.rollback_checkpoint import checkpoint_before_upgrade, remove_checkpoints
+from themis_server.node.storage.stores import open_stores
 from themis_server.node.tasks import cancel_all, run_forever
-from themis_server.node.topology_entry import placeholder_topology, topology_entry
-from themis_server.node.watchdog import EventLoopWatchdog
+from themis_server.node.wiring.components import Components
+from themis_server.node.wiring.services import build_services, client_tls
+from themis_server.node.wiring.site import SiteComponents
+from themis_server.node.wiring.storage_jobs import storage_jobs
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.looplag import PeriodicTask

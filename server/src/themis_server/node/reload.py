@@ -14,8 +14,8 @@ from themis_server.api.edge import Edge
 from themis_server.config import Config, ConfigError
 from themis_server.config.settings import SETTINGS
 from themis_server.errors import StartRefusedError
-from themis_server.node.peer_port import PeerPort
-from themis_server.node.services import client_tls
+from themis_server.node.membership.peer_port import PeerPort
+from themis_server.node.wiring.services import client_tls
 from themis_server.observability.log import get_logger, set_level
 from themis_server.security.data_keys import DataKeys
 

@@ -14,7 +14,7 @@ from server.tests.integration.queries.asking import NAMESPACE, Asking, metric
 from server.tests.process import Fleet, Node
 from themis_server.config import Encryption
 from themis_server.indexes.fulltext.terms import TermDictionary
-from themis_server.node.encryption import encrypt
+from themis_server.node.storage.encryption import encrypt
 from tools import node_keys
 from tools.waiting import wait_for
 

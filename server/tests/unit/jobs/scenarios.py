@@ -130,7 +130,7 @@ class LoadedIndex(UniqueIndex):
 
 class SchemaValidation(Scenario):
     kind, can_cancel = "validation", False
-    thresholds: ClassVar = {"shard.schema_validation._ENTITIES": 1, "node.shard_jobs._SCAN_PAUSE_MIN_S": 0.3}
+    thresholds: ClassVar = {"shard.schema_validation._ENTITIES": 1, "node.wiring.shard_jobs._SCAN_PAUSE_MIN_S": 0.3}
 
     async def begin(self, world):
         await super().begin(world)
@@ -146,7 +146,7 @@ class ReferenceValidation(Scenario):
     outcome = after_rename = "failed"
     thresholds: ClassVar = {
         "gateway.transactions.foreign_keys.validation._ENTITIES": 1,
-        "node.shard_jobs._SCAN_PAUSE_MIN_S": 0.3,
+        "node.wiring.shard_jobs._SCAN_PAUSE_MIN_S": 0.3,
     }
 
     async def begin(self, world):

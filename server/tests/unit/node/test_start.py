@@ -13,8 +13,8 @@ from themis_server.errors import ErrorCode, StartRefusedError, ThemisServerError
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.store import Value
 from themis_server.node import lifecycle
-from themis_server.node.external_store import check_store_kind
-from themis_server.node.writeback import write_back
+from themis_server.node.metadata.external_store import check_store_kind
+from themis_server.node.recovery.writeback import write_back
 
 ME = topologies.Node("node-1", 1, "http://127.0.0.1:1", "dc1", "rack1", "up", "0.1.0")
 

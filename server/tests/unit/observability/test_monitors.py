@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from themis_server.clock import SystemClock
-from themis_server.node.history_file import HistoryFile
+from themis_server.node.monitors.history_file import HistoryFile
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.monitors import Monitors
 from themis_server.security.data_keys import DataKeys

@@ -12,7 +12,7 @@ from typing import NamedTuple
 import pytest
 
 from themis_server.config.sections import Http
-from themis_server.node.services import client_tls
+from themis_server.node.wiring.services import client_tls
 from themis_server.security.certificates import CertificateFiles, issue_client, issue_node, make_ca
 from themis_server.security.tls import PeerTls
 

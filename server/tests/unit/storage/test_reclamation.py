@@ -10,7 +10,7 @@ import pytest
 
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import ManualClock
-from themis_server.node.space_reclaimer import SpaceReclaimer
+from themis_server.node.background.space_reclaimer import SpaceReclaimer
 from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import open_databases
 from themis_server.storage.engine import DiskFull, EngineError, Overlay

@@ -1,0 +1,8 @@
+"""A cluster with a standby site, and the promotion of that site.
+
+lag                 how far a standby node is behind
+primary_guard       keeps a returning primary site from serving if its standby has been promoted
+promotion           checks that a promotion is safe, and agrees on a restart
+promotion_restart   carries it out at that restart
+promotion_report    what the operator is told
+"""
