@@ -25,7 +25,7 @@ from benchmarks.tpcc.inputs import Terminal
 from benchmarks.tpcc.themisdb import Placement, ThemisSystem
 from benchmarks.tpcc.transactions import DELIVERY, MIX, NEW_ORDER, PAYMENT, Form, Profile
 from themis import AsyncThemisClient
-from themis_server.gateway.records import identity_of
+from themis_server.gateway.transactions.records import identity_of
 
 ORDERS: Final = 4000
 SCALE: Final = tpcc_data.Scale(warehouses=2, customers=30, items=1000)

@@ -215,14 +215,14 @@
   - unit/admin/test_users_and_tokens.py::test_a_drop_takes_its_namespace_from_every_scope[1]
 - name: namesake-inherits
   about: "A namespace inherits the queries and imports of an earlier one of its name."
-  file: themis_server/gateway/access.py
+  file: themis_server/gateway/request/access.py
   find: " if self.is_current(namespace) else ALL"
   replace: ""
   cases:
   - integration/access/test_next_tenant.py::test_queries_and_cursors_are_not_inherited
 - name: foreign-namespace-forbidden
   about: "A foreign namespace is forbidden instead of absent."
-  file: themis_server/gateway/access.py
+  file: themis_server/gateway/request/access.py
   find: "if namespace not in (\"\", ALL) and not rights.has(\"reader\", namespace):"
   replace: "if False:"
   cases:
@@ -230,7 +230,7 @@
 
 - name: rows-without-any-right
   about: "A caller who reads nothing keeps its queries."
-  file: themis_server/gateway/access.py
+  file: themis_server/gateway/request/access.py
   find: "bool(now) and "
   replace: ""
   cases:
@@ -238,7 +238,7 @@
 
 - name: cached-name-unchecked
   about: "A name in the catalog is resolved for anybody."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: " or not self._access.admits(context.principal, _ROLES[action], collection.namespace)"
   replace: ""
   cases:
@@ -246,7 +246,7 @@
 
 - name: looked-up-name-unchecked
   about: "A name that is looked up is resolved for anybody."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "await self._access.require(context.principal, _ROLES[action], parsed.namespace)"
   replace: "pass"
   cases:
@@ -254,7 +254,7 @@
 
 - name: write-creates-namespace
   about: "A write creates its namespace for anybody."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "await self.require_namespace(context.principal, parsed.namespace)"
   replace: "pass"
   cases:
@@ -262,7 +262,7 @@
 
 - name: reader-dry-runs
   about: "A reader's transaction on a new collection is evaluated."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "await self._access.require(context.principal, _ROLES[Action.CREATE_OR_WRITE], namespace)"
   replace: "pass"
   cases:
@@ -270,7 +270,7 @@
 
 - name: dry-run-in-new-namespace
   about: "Anybody's transaction on a new namespace is evaluated."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "await self.require_namespace(context.principal, namespace)"
   replace: "pass"
   cases:
@@ -278,7 +278,7 @@
 
 - name: anybody-creates-namespaces
   about: Implicitly creating a namespace needs no role.
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "not self._access.admits(principal, \"admin\", ALL)"
   replace: "False"
   cases:
@@ -286,7 +286,7 @@
 
 - name: all-names-unchecked
   about: "The collections of a namespace are listed for anybody."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: "self._access.check(context.principal, _ROLES[action], namespace)"
   replace: "pass"
   cases:
@@ -310,7 +310,7 @@
 
 - name: foreigner-takes-share
   about: A tenant uses the share of any namespace that it names.
-  file: themis_server/gateway/access.py
+  file: themis_server/gateway/request/access.py
   find: "is_confined and namespace not in readable"
   replace: "False"
   cases:
@@ -999,7 +999,7 @@
 
 - name: foreign-graphs-are-validated
   about: "A commit tells whether a guess about another tenant's graph is right."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: 'not self._access.allows(context.principal, "reader", namespace)'
   replace: 'False'
   cases:
@@ -1199,7 +1199,7 @@
 
 - name: prepared-for-anybody
   about: "A prepared statement runs without the role reader."
-  file: themis_server/gateway/resolve.py
+  file: themis_server/gateway/resolution/resolver.py
   find: 'not self._access.admits(context.principal, "reader", earlier.namespace)'
   replace: "False"
   cases:

@@ -84,7 +84,7 @@
 
 - name: page-repeats-its-end
   about: "The next page begins with the last entity of this one."
-  file: themis_server/gateway/scan.py
+  file: themis_server/gateway/reads/scan.py
   find: "return Page(entities, entities[-1][0], provenance)"
   replace: "return Page(entities, entities[-2][0] if len(entities) > 1 else entities[-1][0], provenance)"
   cases:
@@ -93,7 +93,7 @@
 
 - name: batch-item-fails-the-batch
   about: One invalid URN fails the whole batch.
-  file: themis_server/gateway/batch.py
+  file: themis_server/gateway/entities/batch.py
   find: "errors[at] = invalid_urn(invalid)"
   replace: "raise invalid_urn(invalid)"
   cases:
@@ -187,7 +187,7 @@
 
 - name: key-shared-by-conditions
   about: The idempotency check ignores the write's condition.
-  file: themis_server/gateway/commands.py
+  file: themis_server/gateway/documents/commands.py
   find: "write.document, write.expect, True)"
   replace: "write.document, None, True)"
   cases:

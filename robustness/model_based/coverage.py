@@ -67,7 +67,7 @@ PATHS: Final = (
     FastPath("entity cache", "metric", "themis_entity_cache_hits_total", "by_key"),
     _probe("inline key look-up", "coordinator.inline_store:InlineStore.fetch", "by_key", "local"),
     _probe("inline index look-up", "coordinator.inline_store:InlineStore.index_scan", "by_value", "local"),
-    _probe("inline index look-up", "gateway.read_session:ReadSession.may_read_local", "by_value", "complete"),
+    _probe("inline index look-up", "gateway.reads.read_session:ReadSession.may_read_local", "by_value", "complete"),
     _probe("inline top-k", "coordinator.inline_store:InlineStore.ordered_index_scan", "top_by_index", "local"),
     _probe("index look-up", "worker.secondary_indexes:IndexReader.lookup", "by_index"),
     _probe("covering index", "worker.secondary_indexes:IndexReader.lookup_covered", "covered"),

@@ -47,7 +47,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "derived.registry": {"_CHANGED_MIN": 5, "_EAGER_ROWS_MIN": 9, "_EAGER_ROWS_PER_VALUE": 2},
     "derived.search_index": {"_INLINE_KEYS_MAX": 3},
     "gateway.feed.reader": {"_SHARE_ITEMS_MIN": 1},
-    "gateway.scan": {"_SHARE_ITEMS_MIN": 1},
+    "gateway.reads.scan": {"_SHARE_ITEMS_MIN": 1},
     "gateway.snapshots.snapshot": {"_PAGE_ITEMS": 3},
     "shard.feed_reads": {"_EVENTS_MAX": 9},
     "query.codegen.joins": {"_PARTITIONED_MIN": 5},

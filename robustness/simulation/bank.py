@@ -33,17 +33,17 @@ from robustness.simulation.moving import keys_of_shards
 from robustness.simulation.serving import ACCOUNTS
 from themis_server._generated.placement import TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.gateway.commands import rules_too_old
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.documents.commands import rules_too_old
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.session import EPOCH, for_table
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
-from themis_server.gateway.session import EPOCH, for_table
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.reservations import LeaseTerms
 from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import Item, Retry
-from themis_server.gateway.write import Applied
+from themis_server.gateway.writes.path import Applied
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, version_digest
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord

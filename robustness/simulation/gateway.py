@@ -22,13 +22,13 @@ from typing import TYPE_CHECKING, Final, TypeVar
 from robustness.simulation.movers import FaultyMovers
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.changes import RoutingChanges
 from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.catalog import Catalog

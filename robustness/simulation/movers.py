@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.gateway.routing.dispatcher import Dispatcher
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits

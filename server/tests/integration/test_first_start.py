@@ -149,7 +149,7 @@ def test_a_first_start_that_is_killed_at_each_step_ends_secure(fleet: Fleet) -> 
         "security.default_tls.write_private",
         "node.startup.admin_reset.write_private",  # the cluster exists, and is open
         "admin.users.Users.reset_admin",  # the password is written, but not set
-        "gateway.access.AccessControl.report",  # it is set
+        "gateway.request.access.AccessControl.report",  # it is set
     ):
         node.wrapper = [sys.executable, "-c", KILLED_AT, f"themis_server.{step}"]
         killed = node.start_or_refusal()

@@ -16,7 +16,7 @@ from themis_server.coordinator.document_filters import as_predicate, parse
 from themis_server.coordinator.documents import statements
 from themis_server.coordinator.documents.projection import parse_projection
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.filters.elements import by_elements
 from themis_server.query.update_operators import apply_changes, parse_changes, with_array_matching
 from tools.matrices import seeds

@@ -22,18 +22,18 @@ from themis_server import __version__
 from themis_server._generated.urn import UrnPrefix, split_urn, uuid_to_bytes
 from themis_server.clock import Clock, ManualClock, SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.commands import WriteLimits
-from themis_server.gateway.context import BACKGROUND, RequestContext
+from themis_server.gateway.ddl.catalog import CatalogChanges
+from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.metadata_group import MetadataGroup
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.request.context import BACKGROUND, RequestContext
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.routing.changes import RoutingChanges
 from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import METADATA, Routing
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata import topology as topologies

@@ -18,9 +18,9 @@ from themis_server import __version__
 from themis_server._generated.urn import split_urn
 from themis_server.clock import SystemClock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.entities import Found, Written
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.entities.single import Found, Written
+from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.metadata import topology as topologies
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable

@@ -11,7 +11,7 @@ import pytest
 from prometheus_client import Counter
 
 from server.tests.unit.inprocess import InProcess
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series import source
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader

@@ -2,7 +2,7 @@
 
 import pytest
 
-from themis_server.gateway import run_loader
+from themis_server.gateway.loading import run_loader
 from themis_server.shard.ingestion.service import IngestionService
 
 
@@ -24,7 +24,7 @@ def ingested(monkeypatch):
 
 
 INDEX_LOADS = {
-    "gateway.run_loader.BATCH_BYTES": 2000,
+    "gateway.loading.run_loader.BATCH_BYTES": 2000,
     "maintenance.routed_indexes.builder.STEP_DOCUMENTS": 3,
     "maintenance.routed_indexes.builder.SCANNED_ROWS": 15,
     "maintenance.routed_indexes.loader.DOCUMENTS_MIN": 1,

@@ -12,8 +12,8 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.users import Users, failed_login, over_limit, wrong_password
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
-from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.access import AccessEvent
 from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserRecord
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.limits import batches

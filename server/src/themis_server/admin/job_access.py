@@ -7,7 +7,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.errors import forbidden
-from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.jobs.record import Job, JobAction
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.security.rights import ALL, Principal, Role

@@ -13,7 +13,7 @@ from themis_server.admin.oidc_tokens import OidcTokens
 from themis_server.admin.passwords import FailureLimit, client_of
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
-from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 from themis_server.security.tokens import TokenRefused

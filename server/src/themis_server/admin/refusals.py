@@ -12,7 +12,7 @@ from typing import Final
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import TopologyView
 from themis_server.observability.confidential import user_text

@@ -12,8 +12,8 @@ import msgspec
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
-from themis_server.gateway.access import AccessEvent
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.access import AccessEvent
 from themis_server.metadata.access import (
     CHANGED,
     GRANTS_MAX,

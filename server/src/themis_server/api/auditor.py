@@ -24,8 +24,8 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Audit
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.access import AccessControl, AccessEvent, CollectionUse
-from themis_server.gateway.collection_usage import CollectionUsage, tracking
+from themis_server.gateway.request.access import AccessControl, AccessEvent, CollectionUse
+from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.observability.redaction import HIDDEN, redact_fields, redact_text
 
 _DATA: Final = [one for one in OPERATIONS if one.access[1] == "namespace" and one.operation_id not in ADMINISTRATION]

@@ -15,7 +15,7 @@ from typing import Final, TypeAlias
 from aiohttp.hdrs import AUTHORIZATION
 
 from themis_server.api.request import Request
-from themis_server.gateway.access import AccessControl
+from themis_server.gateway.request.access import AccessControl
 from themis_server.security.names import InvalidName, certificate_name
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.security.tokens import (

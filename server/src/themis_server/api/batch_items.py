@@ -13,7 +13,7 @@ from themis_server._generated.models import DeleteItem, PutItem
 from themis_server.api.codec import DocumentRules, check_document, check_size, unusual_documents
 from themis_server.api.names import unusual_names, validate_name
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.pacer import paced_slices
 
 

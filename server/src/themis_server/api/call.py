@@ -23,8 +23,8 @@ from themis_server.api.metering import Meter, namespaces_of
 from themis_server.api.request import Request
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large, invalid_urn
-from themis_server.gateway.collection_usage import CollectionUsage
-from themis_server.gateway.idempotency_keys import IdempotencyKey
+from themis_server.gateway.request.collection_usage import CollectionUsage
+from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.observability.redaction import redact_text
 from themis_server.security.rights import NOBODY, Principal
 

@@ -11,7 +11,7 @@ import msgspec
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_cursor, encode_cursor
 from themis_server.api.response import Response
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 
 T = TypeVar("T")
 

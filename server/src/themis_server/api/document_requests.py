@@ -17,7 +17,7 @@ from themis_server.coordinator.documents.statements import DocumentStatement, Pa
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.filters.elements import array_matching_of
 from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
 

@@ -1,7 +1,7 @@
 """Admits a request to its operation, by the operation's `x-themis-access`, before the body is read.
 
-It checks the exact namespace only if the path has one. Otherwise the role must be held somewhere, and `gateway.resolve`
-checks each name.
+It checks the exact namespace only if the path has one. Otherwise the role must be held somewhere, and
+`gateway.resolution` checks each name.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.api.authentication import Authenticator
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.access import AccessControl, AccessEvent
+from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.security.rights import ALL, NOBODY, Rights, Role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin

@@ -11,7 +11,7 @@ from themis_server._generated.models import ItemError
 from themis_server.api.consistency import ErrorWithHeaders, read_headers
 from themis_server.api.response import PROBLEM_JSON, Response
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.entities import NotWritten
+from themis_server.gateway.entities.single import NotWritten
 
 TYPE_BASE: Final = "https://themisdb.dev/errors/"
 

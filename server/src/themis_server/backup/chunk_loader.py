@@ -27,10 +27,10 @@ from themis_server.backup.plan import Expectation
 from themis_server.backup.publication import conflict
 from themis_server.backup.restore_state import changed_meanwhile
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import run_loader
-from themis_server.gateway.bulk_loader import BulkLoader
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.loading import run_loader
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.metadata.store import MetadataStore, Put

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from themis_server.backup.chunks import decode_chunk
 from themis_server.backup.errors import BackupError
-from themis_server.gateway.entity_runs import Entity, check_entity
+from themis_server.gateway.loading.entity_runs import Entity, check_entity
 
 
 class NeedsCommands(Exception):

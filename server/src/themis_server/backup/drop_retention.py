@@ -18,7 +18,7 @@ from themis_server.backup.definitions import Drop, describe_drop
 from themis_server.backup.schedule import BackupSchedule, request_backup, schedule_state
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.catalog_broadcast import CatalogBroadcast
+from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
 from themis_server.metadata.store import MetadataStore

@@ -17,9 +17,9 @@ from themis_server.backup.definitions import CollectionDefinition, Definitions, 
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
+from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.graphs import GraphChanges
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
 from themis_server.metadata.catalog_keys import collection_key, namespace_key, schema_key
 from themis_server.metadata.catalog_records import PendingFence

@@ -23,7 +23,7 @@ from themis_server.backup.staging import Staging
 from themis_server.clock import Clock
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.record import Job, job_conflict, job_id
 from themis_server.metadata.store import MetadataStore

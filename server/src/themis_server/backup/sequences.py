@@ -13,10 +13,10 @@ from typing import Final
 import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
-from themis_server.gateway import sequence_suspension
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.ddl import sequence_suspension
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.metadata.catalog import Catalog, Collection
 from themis_server.metadata.collection import SEQUENCES

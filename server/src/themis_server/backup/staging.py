@@ -24,9 +24,9 @@ from themis_server.backup.publication import conflict
 from themis_server.backup.restore_state import changed_meanwhile
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord

@@ -21,7 +21,7 @@ from themis_server.backup.history import by_chain
 from themis_server.backup.manifest import BackupId, CollectionContents, Manifest
 from themis_server.backup.plan import Expectation, Plan, check_definitions, check_release
 from themis_server.backup.repository import Repository, file_path
-from themis_server.gateway.bulk_loader import check_rows
+from themis_server.gateway.loading.bulk_loader import check_rows
 
 _Keys: TypeAlias = NDArray[np.bytes_]
 _Collections: TypeAlias = dict[str, _Keys | BackupError]

@@ -14,9 +14,9 @@ from themis_server.conversion.copier import Copier, OnProgress, count_entities, 
 from themis_server.conversion.drain import Drain
 from themis_server.conversion.records import ConversionRecords, conflict
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.index_progress import SearchStatus
+from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata import change_logs, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids

@@ -14,12 +14,12 @@ from msgspec.structs import replace
 from themis_server.backup.capture import point_chunks
 from themis_server.conversion.records import ConversionRecords, conflict
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import run_loader
-from themis_server.gateway.bulk_loader import BulkLoader
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.entity_runs import from_pages
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.loading import run_loader
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.loading.entity_runs import from_pages
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import Namespace
 from themis_server.storage import values

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
+from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.metadata import exclusions
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog
 from themis_server.metadata.catalog_keys import namespace_key

@@ -27,7 +27,7 @@ from themis_server.coordinator.query_manager import Cursor, QueryManager, parse_
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.slow_statements import SlowStatement, merge_visible
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway import session
+from themis_server.gateway.request import session
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import Node

@@ -15,20 +15,20 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import IdempotencyKey
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import size_of_write
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.idempotency_keys import IdempotencyKey
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
-from themis_server.gateway.write import Applied, WriteOptions
+from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.metadata import catalog
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.commit.reads import StatementReads

@@ -26,15 +26,15 @@ from themis_server.coordinator.unlocked_reads import UnlockedReadValidator
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import IndexMarks, SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, namespace_converted
+from themis_server.gateway.ddl.graphs import find_graph
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.graphs import find_graph
-from themis_server.gateway.local_state import LocalState
-from themis_server.gateway.read_session import ReadSession, query_collection
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.reads.read_session import ReadSession, query_collection
+from themis_server.gateway.reads.statistics import QueryStatistics
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.snapshots.manager import Lease
-from themis_server.gateway.statistics import QueryStatistics
 from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.log import get_logger

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.probe_session import run_probes
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.lookups.probe_session import run_probes
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.query.scatter.probes import Matches, Probe
 

@@ -25,10 +25,10 @@ from themis_server.coordinator.cluster_queries import Handler
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown, shutting_down
-from themis_server.gateway import session
-from themis_server.gateway.access import AccessEvent, CollectionUse
-from themis_server.gateway.collection_usage import CollectionUsage, tracking, usage_of
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request import session
+from themis_server.gateway.request.access import AccessEvent, CollectionUse
+from themis_server.gateway.request.collection_usage import CollectionUsage, tracking, usage_of
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Placement

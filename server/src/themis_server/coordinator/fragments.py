@@ -18,8 +18,8 @@ import msgspec
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.bindings import Bindings
-from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.request.bindings import Bindings
+from themis_server.gateway.request.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.metadata.topology import shard_id as shard_name

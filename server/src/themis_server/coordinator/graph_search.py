@@ -12,7 +12,7 @@ from themis_server._generated.urn import parse_prefix, split_urn
 from themis_server.coordinator.generated_queries import GeneratedQueries
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.security.rights import Principal
 from themis_server.storage.references import canonical_reference, normalized_reference
 

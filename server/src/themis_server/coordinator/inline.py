@@ -41,7 +41,7 @@ from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.coordinator.statements import InlineHistory, StatementCache
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.read_session import BarrierRequired, ReadSession
+from themis_server.gateway.reads.read_session import BarrierRequired, ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup
 from themis_server.metadata.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger

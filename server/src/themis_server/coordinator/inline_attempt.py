@@ -18,7 +18,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.coordinator.statements import InlineHistory
 from themis_server.coordinator.time_slice import TimeSlice
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.execution.size_checks import NeedsWorker

@@ -19,11 +19,11 @@ from themis_server.coordinator.committer import Committer, DocumentCheck
 from themis_server.coordinator.query_record import QueryRecord
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.entities import NotWritten, Written
+from themis_server.gateway.entities.single import NotWritten, Written
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.retry import is_rejection
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.writes.retry import is_rejection
 from themis_server.query.commit.message import Commit
 from themis_server.query.execution.direct_write import DirectWrite
 from themis_server.query.execution.size_checks import NeedsWorker

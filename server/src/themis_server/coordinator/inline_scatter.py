@@ -9,9 +9,9 @@ from typing import Final, TypeVar
 from themis_server.coordinator.inline_reader import BYTES_MAX, ReadBudget
 from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.probe_session import run_probes
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.gateway.lookups.probe_session import run_probes
+from themis_server.gateway.lookups.routed_reads import RoutedReader
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.query.commit.retries import Conflict
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.distributed.selection import select

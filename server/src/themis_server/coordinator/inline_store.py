@@ -17,9 +17,9 @@ from themis_server.coordinator.inline_vectors import InlineVectorSearch, NeedsSe
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.local_state import LocalView
-from themis_server.gateway.read_session import BarrierRequired, LocalRead, ReadSession, SpeculativeRead
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.reads.read_session import BarrierRequired, LocalRead, ReadSession, SpeculativeRead
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
+from themis_server.gateway.shards.local_state import LocalView
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import in_batches

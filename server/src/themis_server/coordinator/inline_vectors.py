@@ -9,7 +9,7 @@ from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import SearchIndexes
-from themis_server.gateway.local_state import LocalView
+from themis_server.gateway.shards.local_state import LocalView
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import VectorQuery

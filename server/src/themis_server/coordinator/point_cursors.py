@@ -7,8 +7,8 @@ import asyncio
 import msgspec
 
 from themis_server.coordinator.unlocked_reads import series_request
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.series.cursor import PointCursor
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.timeseries.json_output import as_json

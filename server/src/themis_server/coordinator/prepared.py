@@ -16,9 +16,9 @@ from cachetools import LRUCache
 from themis_server.coordinator.inline_store import InlineStore
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.read_session import ReadSession, query_collection
-from themis_server.gateway.resolve import Resolution
-from themis_server.gateway.schemas import is_unsettled
+from themis_server.gateway.reads.read_session import ReadSession, query_collection
+from themis_server.gateway.resolution.resolver import Resolution
+from themis_server.gateway.shards.schemas import is_unsettled
 from themis_server.metadata import catalog
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.execution.size_checks import NeedsWorker

@@ -45,10 +45,10 @@ from themis_server.errors import (
     shutting_down,
     too_many_requests,
 )
-from themis_server.gateway import session
-from themis_server.gateway.bindings import is_collection_replaced
-from themis_server.gateway.collection_usage import tracking
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request import session
+from themis_server.gateway.request.bindings import is_collection_replaced
+from themis_server.gateway.request.collection_usage import tracking
 from themis_server.ids import RequestIds
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.observability.confidential import user_text

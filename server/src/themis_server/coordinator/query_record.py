@@ -11,8 +11,8 @@ from __future__ import annotations
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import query_pool_id
-from themis_server.gateway.records import identity_of
+from themis_server.gateway.request.idempotency_keys import query_pool_id
+from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Identity
 from themis_server.query.writes.journal import namespace_of, with_namespace
 

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Strategy, Target

@@ -11,8 +11,8 @@ from collections.abc import Sequence
 import msgspec
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.resolve import Action, Resolver
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, Resolver
 from themis_server.gateway.series import executor
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.query.commit.reads import PointsRead, StatementReads, points_digest

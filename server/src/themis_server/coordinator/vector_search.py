@@ -13,7 +13,7 @@ from themis_server.coordinator.search.request import CANDIDATES, Metric
 from themis_server.coordinator.search.statement import MEASURES
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, strings_in
 from themis_server.metadata.catalog import Collection
 from themis_server.query.errors import Number

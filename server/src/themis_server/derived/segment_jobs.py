@@ -38,7 +38,7 @@ class ShardsUnreadableError(JobError):
 
 
 class LocalShards(Protocol):
-    """The node's replicas (`gateway.local_state.LocalShards`)."""
+    """The node's replicas (`gateway.shards.local_state.LocalShards`)."""
 
     def generations(self, collection: int | None = None) -> Mapping[int, int]:
         """Return the intact shards, each with a number that changes when its rows change without being written.

@@ -7,8 +7,8 @@ from functools import partial
 
 from themis_server.files.piece_runs import Piece, PieceSource, write_piece
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.run_loader import RunLoader
+from themis_server.gateway.loading.run_loader import RunLoader
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.timeseries.rows import SERIES_MODEL
 
 

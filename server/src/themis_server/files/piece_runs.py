@@ -20,8 +20,8 @@ from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.files.messages import PieceRow
-from themis_server.gateway.edge_endpoints import with_normalized_ends
-from themis_server.gateway.entity_runs import ShardRun, write_runs
+from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
+from themis_server.gateway.loading.entity_runs import ShardRun, write_runs
 from themis_server.security.data_files import open_file
 from themis_server.security.data_keys import THROWAWAY, DataKeys
 from themis_server.storage.placement import placement_hashes

@@ -18,9 +18,9 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.piece_runs import read_file
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.record import Job

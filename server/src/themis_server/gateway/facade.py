@@ -9,40 +9,39 @@ from math import inf
 
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
-from themis_server.gateway import features, session
-from themis_server.gateway.access import AccessControl
-from themis_server.gateway.batch import Batches
-from themis_server.gateway.batch_writes import BatchWriter
-from themis_server.gateway.bindings import Bindings
-from themis_server.gateway.catalog_lease import CatalogLease
+from themis_server.gateway import features
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.collection_usage import usage_of
-from themis_server.gateway.commands import CommandBuilder, WriteLimits
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.entities import Entities
+from themis_server.gateway.documents.commands import CommandBuilder, WriteLimits
+from themis_server.gateway.entities.batch import Batches
+from themis_server.gateway.entities.batch_writes import BatchWriter
+from themis_server.gateway.entities.generated_keys import GeneratedKeys
+from themis_server.gateway.entities.single import Entities
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
-from themis_server.gateway.generated_keys import GeneratedKeys
-from themis_server.gateway.namespace_placement import NamespacePlacement, PlacementMode
-from themis_server.gateway.pending_fences import PendingFences
-from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.lookups.routed_reads import RoutedReader
 from themis_server.gateway.quotas.growth import GrowthEstimator
 from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.quotas.storage import StorageQuotas
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.records import Records
-from themis_server.gateway.resolve import Action, CollectionHandle, CollectionName, Resolver
-from themis_server.gateway.retry import Retrier
-from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.reads.scan import Scanner
+from themis_server.gateway.reads.statistics import StatisticsService
+from themis_server.gateway.request import session
+from themis_server.gateway.request.access import AccessControl
+from themis_server.gateway.request.bindings import Bindings
+from themis_server.gateway.request.collection_usage import usage_of
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.catalog_lease import CatalogLease
+from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
+from themis_server.gateway.resolution.pending_fences import PendingFences
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, CollectionName, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.routing.trace import RoutingTrace
-from themis_server.gateway.scan import Scanner
-from themis_server.gateway.scatter import Scatter
-from themis_server.gateway.schemas import SchemaMonitor
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.shards.scatter import Scatter
+from themis_server.gateway.shards.schemas import SchemaMonitor
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.pinned import PinnedSnapshots
-from themis_server.gateway.statistics import StatisticsService
 from themis_server.gateway.transactions.cascades.guard import CascadeGuard
 from themis_server.gateway.transactions.cascades.job import JobContext
 from themis_server.gateway.transactions.cascades.manager import CascadeManager
@@ -54,6 +53,7 @@ from themis_server.gateway.transactions.foreign_keys.validation import Reference
 from themis_server.gateway.transactions.global_indexes.constraint import GlobalIndexConstraint
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.pending_writes import ReplayContext
+from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.reservations import REQUEST_TIMEOUT_SHARE, Reservations
 from themis_server.gateway.transactions.service import TransactionService
@@ -61,7 +61,8 @@ from themis_server.gateway.transactions.staged_schemas import StagedSchemaConstr
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.transactions.write_set_cache import WriteSetCache
-from themis_server.gateway.write import WritePath
+from themis_server.gateway.writes.path import WritePath
+from themis_server.gateway.writes.retry import Retrier
 from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.cascades import CascadeRecords
 from themis_server.metadata.catalog import Collection

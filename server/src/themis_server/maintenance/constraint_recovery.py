@@ -13,11 +13,12 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import sequence_suspension, shard_versions
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.ddl import sequence_suspension
+from themis_server.gateway.documents.sequence_defaults import create_sequences
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action
-from themis_server.gateway.sequence_defaults import create_sequences
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action
+from themis_server.gateway.shards import versions as shard_versions
 from themis_server.metadata import change_logs, exclusions, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog_records import IndexRecord

@@ -9,12 +9,12 @@ from prometheus_client import Counter
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.cascades.manager import CascadeError
-from themis_server.gateway.write import WriteOptions
+from themis_server.gateway.writes.path import WriteOptions
 from themis_server.metadata.catalog import Collection
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM

@@ -10,7 +10,7 @@ from themis_server.clock import Clock
 from themis_server.derived.search_indexes import BuildStatus
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id

@@ -13,7 +13,7 @@ from typing import Final
 from themis_server.errors import ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata import shard_changes
 from themis_server.metadata.topology import Shard, shard_id
 from themis_server.metadata.topology_manager import TopologyManager

@@ -16,7 +16,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.point_usage import PointScan, PointUsage
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage

@@ -174,7 +174,7 @@ class CascadeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class PendingFence(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A truncate or rename that some shard may not enforce yet (see `gateway.pending_fences`)."""
+    """A truncate or rename that some shard may not enforce yet (see `gateway.resolution.pending_fences`)."""
 
     replaced: tuple[int, ...] = ()
     """After a truncate: the collection's old id, and then its hidden ones."""

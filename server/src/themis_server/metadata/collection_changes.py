@@ -1,7 +1,7 @@
 """The catalog transactions that truncate and rename a collection. Neither touches its data.
 
 A truncate gives the name a new, empty collection id; a rename gives the id a new name. Both leave a `PendingFence`
-in the record (see `gateway.pending_fences`).
+in the record (see `gateway.resolution.pending_fences`).
 """
 
 from __future__ import annotations

@@ -167,7 +167,7 @@ class Schema:
         self.recent_load = 0, -math.inf
         """How many documents large batches have had since the last lull, and when the latest came."""
         self.sequences = {name: sequence for name, kind in record.generated.items() if (sequence := sequence_of(kind))}
-        """By the attribute that gets their numbers (see `gateway.sequence_defaults`)."""
+        """By the attribute that gets their numbers (see `gateway.documents.sequence_defaults`)."""
         self.key_generators = tuple(
             [(one, record.generated[one]) for one in record.primary_key if one in record.generated]
         )

@@ -29,7 +29,7 @@ from themis_server.gateway.routing.dispatcher import Dispatcher
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata import topology as topologies
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.embedded import EmbeddedStore

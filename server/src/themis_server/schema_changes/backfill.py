@@ -12,10 +12,10 @@ from functools import partial
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.backfilled import backfilled, nonconforming
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.documents.backfilled import backfilled, nonconforming
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange, StagedSchema

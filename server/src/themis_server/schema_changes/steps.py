@@ -10,9 +10,9 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.index_progress import SearchStatus
+from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.metadata import indexes
 from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange

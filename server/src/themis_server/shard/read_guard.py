@@ -80,7 +80,7 @@ class Consistency(NamedTuple):
     snapshot: SnapshotRef | None = None
     """With `Level.SNAPSHOT`: the snapshot, once `gateway.snapshots` has opened it. No read is served without."""
     level_at_floor: Level | None = None
-    """The requested level, if the read is strong only because its session has a floor (see `gateway.session`)."""
+    """The requested level, if the read is strong only because of a session floor (see `gateway.request.session`)."""
 
 
 STRONG: Final = Consistency()

@@ -17,8 +17,8 @@ from server.tests.integration.isolation import scripts
 from server.tests.integration.isolation.scripts import GATES, ROWS, Interface, Script, Step
 from themis import AsyncThemisClient
 from themis_server.coordinator.data_service import QueryDataService
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica
 from themis_server.shard.lock_queue import LockQueue

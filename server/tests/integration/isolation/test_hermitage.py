@@ -24,7 +24,7 @@ from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
 from themis.placement import TokenTable
 from themis_server.config import Config
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.node.lifecycle import Node
 from themis_server.statemachine.command import Commit
 from tools import tree

@@ -14,8 +14,8 @@ from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
 from themis_server.coordinator import inline_store
 from themis_server.coordinator.inline import InlineExecutor
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica, snapshot_views
 from themis_server.shard.node_guard import NodeGuard

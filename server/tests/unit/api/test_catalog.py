@@ -17,9 +17,9 @@ from themis_server._generated.urn import split_urn
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.api.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog_broadcast import CatalogBroadcast
-from themis_server.gateway.collection_changes import CollectionChanges
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
+from themis_server.gateway.ddl.collection_changes import CollectionChanges
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.statemachine.command import WriteOp
 

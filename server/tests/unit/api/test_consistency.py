@@ -14,7 +14,7 @@ from themis_server.api.consistency import (
 )
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
-from themis_server.gateway.provenance import Provenance, ServedBy
+from themis_server.gateway.request.provenance import Provenance, ServedBy
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 
 

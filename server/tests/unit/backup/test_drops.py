@@ -24,10 +24,10 @@ from themis_server.backup.selection import Selection, locate
 from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode
-from themis_server.gateway.catalog import CatalogChanges
-from themis_server.gateway.catalog_broadcast import CatalogBroadcast
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.ddl.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.series.writer import PointWriter
 from themis_server.metadata.catalog import NO_EXTRAS

@@ -20,10 +20,10 @@ from server.tests.unit.series_node import SeriesNode
 from themis_server._generated.urn import split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.clock import ManualClock
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.bulk_loader import BulkLoader
-from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.read_session import query_collection
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.reads.read_session import query_collection
+from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.maintenance.moves.salvage import salvage
 from themis_server.metadata import moves

@@ -23,8 +23,8 @@ from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Content, Failure
 from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp
 
 pytestmark = pytest.mark.medium

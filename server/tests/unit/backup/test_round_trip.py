@@ -31,8 +31,8 @@ from themis_server.backup.restore import Restorer
 from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Content
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import NamespaceOptions
 from themis_server.shard import changefeed

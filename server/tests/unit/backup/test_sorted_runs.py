@@ -19,8 +19,8 @@ from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import open_repository
 from themis_server.backup.restore import Restorer
 from themis_server.errors import ErrorCode, not_ready
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.run_loader import RunLoader
+from themis_server.gateway.loading.run_loader import RunLoader
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes

@@ -9,7 +9,7 @@ from server.tests.unit.gateway.references import CASCADE, Shop, foreign_key
 from server.tests.unit.inprocess import InProcess
 from themis_server.conversion.converter import Converter
 from themis_server.conversion.records import ConversionRecords
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.maintenance.min_version import MinVersion

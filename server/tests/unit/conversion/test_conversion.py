@@ -20,11 +20,11 @@ from themis_server.backup.repository import open_repository
 from themis_server.conversion import copier
 from themis_server.conversion.resumer import ConversionResumer
 from themis_server.errors import ErrorCode
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.bulk_loader import BulkLoader
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.feed.batch import ChangeFilter
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS, stored_ids
 from themis_server.statemachine.command import WriteOp

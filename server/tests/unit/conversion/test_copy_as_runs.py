@@ -7,7 +7,7 @@ from server.tests.unit.inprocess import InProcess, refused
 from server.tests.unit.sorted_runs import ingested
 from themis_server.conversion import copier
 from themis_server.errors import ErrorCode, not_ready
-from themis_server.gateway import run_loader
+from themis_server.gateway.loading import run_loader
 
 pytestmark = pytest.mark.medium
 

@@ -12,7 +12,7 @@ import msgspec
 
 from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.gateway.references import Shop
-from server.tests.unit.gateway.test_unique import builder_of
+from server.tests.unit.gateway.transactions.test_unique import builder_of
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import QueryOutput, run_query
 from themis_server.cache.entities import EntityCache
@@ -24,9 +24,9 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS

@@ -20,8 +20,8 @@ from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.forwarding import ForwardedQueries, QueryForwarder
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits, QueryRequest
-from themis_server.gateway.local_state import LocalState
 from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of
 from themis_server.storage.engine import EngineError

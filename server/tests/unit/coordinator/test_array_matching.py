@@ -9,7 +9,7 @@ from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.documents import statements
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.errors import QueryError
 from themis_server.query.filters.parser import COMPARISONS_MAX
 from themis_server.query.update_operators import UpdateOperatorError, apply_changes, parse_changes, with_array_matching

@@ -5,8 +5,8 @@ from functools import partial
 import pytest
 
 from server.tests.unit.coordinator.query_cluster import five_nodes
+from server.tests.unit.gateway.ddl.test_collection_changes import commit_truncate
 from server.tests.unit.gateway.references import Shop
-from server.tests.unit.gateway.test_collection_changes import commit_truncate
 from server.tests.unit.inprocess import refused
 from themis_server.coordinator import committer
 from themis_server.coordinator.data_service import QueryDataService

@@ -14,7 +14,7 @@ from server.tests.unit.gateway.test_sequential import DELETE, PATCH, PUT, commit
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions import transaction, write_set_cache
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.query.commit.reads import StatementReads

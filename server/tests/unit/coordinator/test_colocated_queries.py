@@ -16,9 +16,9 @@ from server.tests.unit.moving import moving
 from themis_server._generated.names import uuid_of_name
 from themis_server.coordinator import forwarding
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import session
-from themis_server.gateway.access import AccessEvent
-from themis_server.gateway.collection_usage import CollectionUsage, tracking
+from themis_server.gateway.request import session
+from themis_server.gateway.request.access import AccessEvent
+from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.metadata.access import UserRecord
 from themis_server.metadata.catalog_records import Quota
 from themis_server.security.rights import NOBODY, Grant, Principal

@@ -4,7 +4,7 @@ import pytest
 
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.gateway.references import CASCADE, foreign_key
-from server.tests.unit.gateway.test_global_indexes import build
+from server.tests.unit.gateway.transactions.test_global_indexes import build
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.indexing.test_expressions import defined
 from themis_server.metadata import indexes

@@ -10,12 +10,12 @@ from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.coordinator.test_transaction_queries import App
 from server.tests.unit.gateway.references import foreign_key
-from server.tests.unit.gateway.test_global_indexes import build, declare
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.coordinator import committer
 from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode, outcome_unknown
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

@@ -12,7 +12,7 @@ import pytest_asyncio
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.coordinator.test_scatter import add_index, on_one_node
-from themis_server.gateway import scatter
+from themis_server.gateway.shards import scatter
 from tools.matrices import sample
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]

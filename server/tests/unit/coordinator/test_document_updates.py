@@ -11,9 +11,9 @@ from themis_server._generated.names import key_of
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
 from themis_server.errors import ErrorCode
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.update_operators import parse_changes
 
 

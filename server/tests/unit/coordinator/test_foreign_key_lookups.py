@@ -15,10 +15,10 @@ from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.open_transaction import Tx
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.references import foreign_key
-from server.tests.unit.gateway.test_global_indexes import build, declare
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
 from themis_server._generated.names import key_of
-from themis_server.gateway.copy_reads import CopyReader
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.lookups.copy_reads import CopyReader
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.routing.trace import untraced
 from themis_server.shard.schema_validation import SchemaScanner
 
@@ -72,7 +72,7 @@ async def nodes(tmp_path_factory):
     with pytest.MonkeyPatch.context() as patch:
         for module in (inprocess, inprocess_cluster, query_cluster):
             patch.setattr(module, "SHARDS", SHARDS)
-        patch.setattr("themis_server.gateway.schemas._KEY_CHECK_INTERVAL_S", 0)
+        patch.setattr("themis_server.gateway.shards.schemas._KEY_CHECK_INTERVAL_S", 0)
         async with five_nodes(tmp_path_factory.mktemp("lookups")) as (cluster, nodes):
             db = Database(nodes[0].node, *cluster.nodes.values())
             assert not await db.batch({f"users/{key}": {} for key in ("ann", RANDOM, 41, 7, "bob")})

@@ -10,7 +10,7 @@ from themis_server.coordinator import fragments
 from themis_server.coordinator.fragments import FirstBatch, Fragments
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.request.provenance import Provenance
 
 _BODY = b'{"results":[[1]],"extra":{"warnings":[],"stats":{"documents_scanned":0}},"cursor":"node-2-a-2"}'
 

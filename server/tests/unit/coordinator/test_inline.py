@@ -20,10 +20,10 @@ from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.statements import PROBE_EVERY, StatementCache
 from themis_server.coordinator.time_slice import TimeSlice
 from themis_server.errors import ErrorCode, outcome_unknown
-from themis_server.gateway import session
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.local_state import LocalState
-from themis_server.gateway.read_session import ReadSession
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request import session
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord

@@ -11,7 +11,8 @@ import pytest
 from server.tests.unit.coordinator.test_inline import _Node
 from server.tests.unit.inprocess import SHARDS, prefix, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, leads_all, put
-from themis_server.gateway import local_state, read_session
+from themis_server.gateway.reads import read_session
+from themis_server.gateway.shards import local_state
 from themis_server.shard.replica import BARRIER_WAIT_S
 
 pytestmark = pytest.mark.medium

@@ -6,7 +6,7 @@ import pytest
 
 from server.tests.unit.coordinator.test_inline import _Node, node
 from server.tests.unit.inprocess import prefix, uuid
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord

@@ -8,10 +8,10 @@ import pytest_asyncio
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.coordinator.test_scatter import on_one_node
-from server.tests.unit.gateway.test_global_indexes import build, declare
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
 from server.tests.unit.inprocess import colocate
 from server.tests.unit.query.optimizer import everyday_pages as pages
-from themis_server.gateway import scatter
+from themis_server.gateway.shards import scatter
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.slow]
 

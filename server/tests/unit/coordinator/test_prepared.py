@@ -18,18 +18,18 @@ from msgspec.structs import replace
 from server.tests.unit.coordinator.database import data_services
 from server.tests.unit.coordinator.query_cluster import _LIMITS
 from server.tests.unit.coordinator.test_inline import _request
+from server.tests.unit.gateway.ddl.test_collection_changes import commit_truncate
 from server.tests.unit.gateway.references import Shop
-from server.tests.unit.gateway.test_collection_changes import commit_truncate
 from server.tests.unit.inprocess import InProcess, colocate
 from themis_server._generated.names import uuid_of_name
 from themis_server.coordinator import prepared
 from themis_server.coordinator.prepared import PreparedStatements
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.access import AccessEvent
-from themis_server.gateway.catalog_lease import CatalogLease
-from themis_server.gateway.collection_usage import CollectionUsage, tracking
-from themis_server.gateway.resolve import Resolver
+from themis_server.gateway.request.access import AccessEvent
+from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
+from themis_server.gateway.resolution.catalog_lease import CatalogLease
+from themis_server.gateway.resolution.resolver import Resolver
 from themis_server.gateway.transactions.tokens import decode_reads
 from themis_server.metadata import access, collection_changes, indexes
 from themis_server.metadata.catalog import NO_EXTRAS, collection_key, namespace_key

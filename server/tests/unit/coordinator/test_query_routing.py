@@ -8,7 +8,7 @@ import pytest_asyncio
 
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
-from server.tests.unit.gateway.test_global_indexes import build, declare
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
 from server.tests.unit.inprocess import uuid
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.observability.metrics import value_of

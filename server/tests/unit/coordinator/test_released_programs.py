@@ -7,7 +7,7 @@ from server.tests.unit.gateway.references import CASCADE, RESTRICT, SET_NULL, fo
 from server.tests.unit.gateway.test_sequential import DELETE, PUT, commit, item
 from server.tests.unit.inprocess import InProcess, refused
 from themis_server.errors import ErrorCode
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.errors import UnsupportedError
 

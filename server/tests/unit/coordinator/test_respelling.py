@@ -6,7 +6,7 @@ import pytest
 from msgspec.structs import replace
 
 from server.tests.unit.coordinator.query_cluster import five_nodes
-from server.tests.unit.gateway.test_global_indexes import build
+from server.tests.unit.gateway.transactions.test_global_indexes import build
 from server.tests.unit.inprocess import SHARDS
 from server.tests.unit.query.respelling import INDEXES, OWNERS, SHAPES, reads_max, spellings, things
 from themis_server.metadata import indexes

@@ -6,8 +6,8 @@ import pytest
 
 from server.tests.unit.coordinator.test_inline import _Node
 from server.tests.unit.gateway.references import Shop, foreign_key
-from server.tests.unit.gateway.test_global_indexes import build, declare
-from server.tests.unit.gateway.test_unique import batch
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
+from server.tests.unit.gateway.transactions.test_unique import batch
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import InProcessCluster
 

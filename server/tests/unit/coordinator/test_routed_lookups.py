@@ -8,17 +8,17 @@ import pytest
 
 from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
-from server.tests.unit.gateway.test_global_indexes import build, check, declare
-from server.tests.unit.gateway.test_unique import DELETE, PUT, batch, commit, write
+from server.tests.unit.gateway.transactions.test_global_indexes import build, check, declare
+from server.tests.unit.gateway.transactions.test_unique import DELETE, PUT, batch, commit, write
 from server.tests.unit.inprocess import SHARDS, prefix, uuid
 from server.tests.unit.moving import moving
 from themis_server._generated.names import uuid_of_name
 from themis_server.coordinator.documents import statements
-from themis_server.gateway import session
-from themis_server.gateway.claim_reads import ClaimReader
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.resolve import QualifiedName
-from themis_server.gateway.routed_reads import RoutedReader
+from themis_server.gateway.lookups.claim_reads import ClaimReader
+from themis_server.gateway.lookups.routed_reads import RoutedReader
+from themis_server.gateway.request import session
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.indexes.secondary.routes import routing_key
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.schema_validation import SchemaScanner

@@ -17,7 +17,8 @@ from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import refused
 from server.tests.unit.query.helpers import run_query
 from themis_server.errors import ErrorCode
-from themis_server.gateway import scatter, session
+from themis_server.gateway.request import session
+from themis_server.gateway.shards import scatter
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import IndexRecord

@@ -11,7 +11,7 @@ import pytest_asyncio
 from server.tests.unit.coordinator.query_cluster import QueryNode
 from server.tests.unit.inprocess import InProcess
 from themis_server.errors import data_damaged, lock_timeout
-from themis_server.gateway.local_state import LocalState
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level

@@ -18,11 +18,11 @@ from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.moving import moving
 from themis_server.coordinator.committer import Committer
 from themis_server.errors import ErrorCode
-from themis_server.gateway import retry
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import ReservationToken
+from themis_server.gateway.writes import retry
 from themis_server.indexes.secondary.range_reads import Measure
 from themis_server.metadata import indexes
 from themis_server.metadata.access import UserRecord

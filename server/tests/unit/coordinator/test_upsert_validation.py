@@ -9,7 +9,7 @@ from server.tests.unit.coordinator.database import is_commit
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.coordinator.test_concurrent_upserts import POLICIES, before_commits, counters, upsert
 from server.tests.unit.coordinator.test_transaction_queries import App
-from server.tests.unit.gateway.test_change_images import set_images
+from server.tests.unit.gateway.feed.test_change_images import set_images
 from server.tests.unit.inprocess import SHARDS
 from themis_server._generated.names import uuid_of_name
 from themis_server._generated.urn import uuid_to_bytes

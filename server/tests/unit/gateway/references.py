@@ -12,9 +12,9 @@ from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.graphs import GraphChanges
+from themis_server.gateway.ddl.graphs import GraphChanges
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.foreign_key_changes import plan_schema

@@ -12,9 +12,9 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, put
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_records import CollectionOptions, IndexRecord

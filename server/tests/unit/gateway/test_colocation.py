@@ -7,8 +7,8 @@ from prometheus_client import Counter
 
 from server.tests.unit.backup.transfer import back_up, documents, restore
 from server.tests.unit.gateway import test_contract as contract
-from server.tests.unit.gateway import test_unique as claims
 from server.tests.unit.gateway.references import CASCADE, Shop, foreign_key, violation
+from server.tests.unit.gateway.transactions import test_unique as claims
 from server.tests.unit.inprocess import SHARDS, InProcess, colocate, prefix, refused, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, put
 from server.tests.unit.moving import moving
@@ -16,7 +16,7 @@ from themis_server.backup.folder import FolderStorage
 from themis_server.backup.repository import Repository
 from themis_server.errors import ErrorCode
 from themis_server.gateway.feed.batch import ChangeFilter
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.verify.scan import Scan
 from themis_server.metadata import indexes

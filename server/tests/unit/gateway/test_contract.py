@@ -21,7 +21,7 @@ from prometheus_client import Counter
 
 from server.tests.memory_engine import MemoryEngine, MemoryView
 from server.tests.unit.gateway.test_catalog_sync import hold_back
-from server.tests.unit.gateway.test_global_indexes import build, declare, look_up
+from server.tests.unit.gateway.transactions.test_global_indexes import build, declare, look_up
 from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.names import key_of
@@ -29,25 +29,25 @@ from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.coordinator.committer import Committer
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.bindings import is_collection_replaced
-from themis_server.gateway.bulk_loader import BulkLoader
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.feed.batch import ChangeFilter
-from themis_server.gateway.local_state import LocalState
-from themis_server.gateway.probe_session import run_probes
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.read_session import BarrierRequired, query_collection
-from themis_server.gateway.records import identity_of
-from themis_server.gateway.resolve import Action, QualifiedName
-from themis_server.gateway.retry import is_rejection
-from themis_server.gateway.sampling import sample_fields_of
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.lookups.probe_session import run_probes
+from themis_server.gateway.reads.read_session import BarrierRequired, query_collection
+from themis_server.gateway.reads.sampling import sample_fields_of
+from themis_server.gateway.request.bindings import is_collection_replaced
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
+from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.operations import TransactionItem
+from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.collection_ids import IdAllocator
 from themis_server.query.commit.message import Atomicity, Commit

@@ -2,15 +2,15 @@
 
 import pytest
 
+from server.tests.unit.gateway.ddl.test_collection_changes import commit_truncate, rename, truncate
+from server.tests.unit.gateway.feed.test_change_images import set_images
 from server.tests.unit.gateway.references import address, shop_on_one_node
-from server.tests.unit.gateway.test_change_images import set_images
-from server.tests.unit.gateway.test_collection_changes import commit_truncate, rename, truncate
 from server.tests.unit.inprocess import colocate
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.idempotency_keys import IdempotencyKey
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.idempotency_keys import IdempotencyKey
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item

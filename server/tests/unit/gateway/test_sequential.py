@@ -18,7 +18,7 @@ from server.tests.unit.gateway.references import (
 )
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions.foreign_keys import committed_children, violations
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.statemachine.command import WriteOp

@@ -91,7 +91,7 @@ class Import(Scenario):
 class StagedImport(Import):
     after_rename, name_after_rename = "done", "new"
     options = models.ImportSettings(staged=True)
-    thresholds: ClassVar = {"gateway.run_loader.RUN_BYTES_MIN": 0}
+    thresholds: ClassVar = {"gateway.loading.run_loader.RUN_BYTES_MIN": 0}
 
     async def check(self, world, *, is_done):
         await Scenario.check(self, world, is_done=is_done)

@@ -12,8 +12,8 @@ from typing import ClassVar
 
 from server.tests.unit.backup.transfer import EVERYTHING, back_up
 from server.tests.unit.downsampling_rules import DAY_MS, append, declare, run_services, stored
-from server.tests.unit.gateway import test_global_indexes, test_unique
 from server.tests.unit.gateway.references import CASCADE, foreign_key
+from server.tests.unit.gateway.transactions import test_global_indexes, test_unique
 from server.tests.unit.sorted_runs import INDEX_LOADS
 from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords

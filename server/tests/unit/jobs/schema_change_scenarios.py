@@ -1,7 +1,7 @@
 """Schema changes of `app/users` and `app/teams`, and what must hold when they are done or given up."""
 
-from server.tests.unit.gateway import test_unique
 from server.tests.unit.gateway.references import foreign_key
+from server.tests.unit.gateway.transactions import test_unique
 from server.tests.unit.inprocess import refused
 from server.tests.unit.jobs.scenarios import USERS, Scenario
 from themis_server.errors import ErrorCode

@@ -3,7 +3,7 @@
 import pytest
 
 from server.tests.unit.gateway.references import Shop, address, foreign_key
-from server.tests.unit.gateway.test_unique import (
+from server.tests.unit.gateway.transactions.test_unique import (
     DELETE,
     PUT,
     VIOLATION,

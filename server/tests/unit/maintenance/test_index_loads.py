@@ -8,12 +8,21 @@ from uuid import UUID
 
 import pytest
 
-from server.tests.unit.gateway import test_global_indexes as copies
-from server.tests.unit.gateway import test_unique as claims
-from server.tests.unit.gateway import test_unique_references as references
 from server.tests.unit.gateway.references import Shop, foreign_key
-from server.tests.unit.gateway.test_global_indexes import build, step
-from server.tests.unit.gateway.test_unique import DELETE, PUT, VIOLATION, batch, commit, stored, users, write
+from server.tests.unit.gateway.transactions import test_global_indexes as copies
+from server.tests.unit.gateway.transactions import test_unique as claims
+from server.tests.unit.gateway.transactions import test_unique_references as references
+from server.tests.unit.gateway.transactions.test_global_indexes import build, step
+from server.tests.unit.gateway.transactions.test_unique import (
+    DELETE,
+    PUT,
+    VIOLATION,
+    batch,
+    commit,
+    stored,
+    users,
+    write,
+)
 from server.tests.unit.inprocess import SHARDS, InProcess, refused, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.sorted_runs import index_loads, ingested

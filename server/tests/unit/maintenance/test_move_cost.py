@@ -14,8 +14,8 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.moving import moving
 from themis_server.admission.controller import AdmissionController
 from themis_server.errors import outcome_unknown
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import StepSize

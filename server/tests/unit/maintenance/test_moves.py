@@ -11,9 +11,9 @@ from server.tests.unit.inprocess import InProcess, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, put
 from server.tests.unit.moving import moving
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import RunSize, StepSize

@@ -12,7 +12,7 @@ from themis_server._generated.names import key_of
 from themis_server.backup.repository import open_repository
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.errors import ErrorCode
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.maintenance.constraint_recovery import mark_recovered
 from themis_server.metadata.local_cache import InMemoryCache
 

@@ -2,7 +2,7 @@
 
 from msgspec.structs import replace
 
-from server.tests.unit.gateway.test_transactions import abandoned, group_of, recover, spread
+from server.tests.unit.gateway.transactions.test_transactions import abandoned, group_of, recover, spread
 from server.tests.unit.inprocess import InProcess
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls

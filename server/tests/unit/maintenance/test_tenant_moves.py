@@ -10,9 +10,9 @@ from server.tests.unit.inprocess import SHARDS, prefix, refused, urn
 from server.tests.unit.maintenance.test_move_cost import count_reads
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.local_state import LocalShards, LocalState
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.shards.local_state import LocalShards, LocalState
 from themis_server.metadata.rebalance.tenants import slot_ranges
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import slot_key

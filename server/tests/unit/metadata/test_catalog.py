@@ -8,8 +8,8 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import within_namespace
-from themis_server.gateway.graphs import GraphChanges
+from themis_server.gateway.ddl.catalog import within_namespace
+from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.metadata import embedded, limits
 from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras, begin_removal
 from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions

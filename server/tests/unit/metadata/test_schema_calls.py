@@ -11,8 +11,8 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, uuid
 from themis_server.errors import ErrorCode
-from themis_server.gateway.resolve import Action
-from themis_server.gateway.validation import validate_put
+from themis_server.gateway.documents.validation import validate_put
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.metadata import schema_calls
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.schema_calls import InlineCostError, call, call_inline

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.gateway.statistics import SAMPLE_SIZE
+from themis_server.gateway.reads.statistics import SAMPLE_SIZE
 from themis_server.query.statistics import RangeEstimate, Sample
 
 

@@ -12,7 +12,7 @@ from pydantic import TypeAdapter
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.documents import statements
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.errors import MisorderedError, QueryError
 from themis_server.query.filters.matcher import Matcher
 from themis_server.query.filters.parser import parse

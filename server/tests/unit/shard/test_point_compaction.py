@@ -7,7 +7,7 @@ import pytest
 
 from server.tests.unit.inprocess import SHARDS
 from server.tests.unit.series_node import DAY_MS, SeriesNode
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import SeriesInput
 from themis_server.metadata.catalog_records import CollectionOptions

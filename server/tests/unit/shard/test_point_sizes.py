@@ -6,7 +6,7 @@ import numpy as np
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.clock import ManualClock
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog_records import CollectionOptions
 from themis_server.observability.instruments import Instruments

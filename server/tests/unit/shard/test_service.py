@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from server.tests.unit.inprocess import RETENTION_MS, SHARDS, InProcess, prefix, urn
 from themis_server._generated.urn import split_urn, uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.peer.identity import Identity
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.wire import (

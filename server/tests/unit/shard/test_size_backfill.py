@@ -7,8 +7,8 @@ import asyncio
 import pytest
 
 from server.tests.unit.inprocess import SHARDS, InProcess, urn
-from themis_server.gateway.batch import WriteItem
-from themis_server.gateway.context import BACKGROUND
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.shard import rules, size_backfill
 from themis_server.shard.size_backfill import SizeBackfill
 from themis_server.statemachine.command import WriteOp

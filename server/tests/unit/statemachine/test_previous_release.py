@@ -17,7 +17,7 @@ from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
 from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
 from server.tests.unit.statemachine.test_points import DAY, rows
-from themis_server.gateway.idempotency_keys import pool_id
+from themis_server.gateway.request.idempotency_keys import pool_id
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine import rules, version
 from themis_server.statemachine.command import (

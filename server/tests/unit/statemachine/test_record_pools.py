@@ -6,7 +6,7 @@ import pytest
 
 from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, put
-from themis_server.gateway.idempotency_keys import pool_id
+from themis_server.gateway.request.idempotency_keys import pool_id
 from themis_server.statemachine import expiry_queue, rules
 from themis_server.statemachine.command import ActivateRules, Mutate
 from themis_server.statemachine.record_pools import KeyOrigin, Pool, PoolFull

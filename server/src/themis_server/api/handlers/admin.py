@@ -15,9 +15,9 @@ from themis_server.api.handlers.cluster import unreachable_nodes
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
+from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.gateway.scan import Scanner
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.topology import Node, Shard, TopologyView
 from themis_server.metadata.transitions import node_not_found

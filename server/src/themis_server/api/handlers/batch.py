@@ -17,10 +17,10 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
-from themis_server.gateway.batch import WriteItem
+from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.transactions.tokens import decode_snapshot
-from themis_server.gateway.write import ItemResult
+from themis_server.gateway.writes.path import ItemResult
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

@@ -20,12 +20,12 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
-from themis_server.gateway.collection_changes import CollectionChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.sampling import ANY_REPLICA, sample_fields_of
-from themis_server.gateway.scan import Page
+from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
+from themis_server.gateway.reads.scan import Page
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog_records import (
     CollectionOptions,

@@ -22,12 +22,12 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.access import AccessControl
 from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter, ChangeTest
 from themis_server.gateway.feed.position import SUFFIX
 from themis_server.gateway.feed.reader import FeedReader
-from themis_server.gateway.read_session import query_collection
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.reads.read_session import query_collection
+from themis_server.gateway.request.access import AccessControl
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog import Collection
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers

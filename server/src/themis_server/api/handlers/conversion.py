@@ -16,7 +16,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.conversion.records import ConversionRecords, Progress
 from themis_server.conversion.resumer import conversion_job_id
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 
 _setting: Final = msgspec.json.Decoder(models.PlacementSetting)

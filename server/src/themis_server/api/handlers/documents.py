@@ -18,10 +18,10 @@ from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.statements import DocumentStatement
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import origin_of
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.request import session
+from themis_server.gateway.request.idempotency_keys import origin_of
+from themis_server.gateway.resolution.resolver import Action
 
 
 class DocumentHandlers:

@@ -16,7 +16,7 @@ from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.downsampling import window_size_of
 from themis_server.maintenance.downsampling import rules

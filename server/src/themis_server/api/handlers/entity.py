@@ -16,12 +16,12 @@ from themis_server.api.placement import routing_key
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
-from themis_server.gateway.commands import ABSENT, PRESENT
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.entities import Written
+from themis_server.gateway.documents.commands import ABSENT, PRESENT
+from themis_server.gateway.entities.single import Written
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import uuid_of_idempotency_key
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.idempotency_keys import uuid_of_idempotency_key
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values

@@ -25,7 +25,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
 from themis_server.files.messages import WriteCsv, or_default
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 
 _NOT_IN_NAMES: Final = re.compile(r"[\x00-\x1f\x7f/\\]")
 _NOT_PLAIN: Final = re.compile(r"[^A-Za-z0-9 ._-]")

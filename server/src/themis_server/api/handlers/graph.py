@@ -17,9 +17,9 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.graph_search import GraphSearch
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.graphs import GraphChanges, find_graph
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.graphs import GraphChanges, find_graph
 from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
 from themis_server.storage import exact_json
 

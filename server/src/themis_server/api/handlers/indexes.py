@@ -27,10 +27,10 @@ from themis_server.clock import Clock
 from themis_server.coordinator.index_verifier import IndexVerifier
 from themis_server.coordinator.search_index_status import SearchIndexStatus
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.sampling import sample_fields_of
+from themis_server.gateway.reads.sampling import sample_fields_of
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims

@@ -15,8 +15,8 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.access import AccessControl
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.request.access import AccessControl
 from themis_server.metadata.catalog_records import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)

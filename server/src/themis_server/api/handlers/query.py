@@ -23,8 +23,8 @@ from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.slow_statements import SlowStatement
-from themis_server.gateway import session
-from themis_server.gateway.idempotency_keys import origin_of
+from themis_server.gateway.request import session
+from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.statemachine.record_pools import KeyOrigin
 
 T = TypeVar("T")

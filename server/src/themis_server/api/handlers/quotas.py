@@ -12,10 +12,10 @@ from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.metadata.catalog import NO_EXTRAS
 from themis_server.metadata.catalog_keys import namespace_key
 from themis_server.metadata.catalog_records import Quota

@@ -15,7 +15,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder, within_namespace
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder, within_namespace
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.registry import Entry
 from themis_server.metadata.saved_queries import QueryRecord

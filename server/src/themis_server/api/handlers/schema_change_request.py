@@ -21,7 +21,7 @@ from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog_records import IndexRecord
 from themis_server.metadata.schema_changes import ConstraintKind
 from themis_server.metadata.schemas import SchemaRecord

@@ -15,7 +15,7 @@ from themis_server.api.catalog import page_by_name, run_idempotent
 from themis_server.api.handlers.schema_change_request import RequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog import TransactionExtras
 from themis_server.metadata.schema_changes import SchemaChange

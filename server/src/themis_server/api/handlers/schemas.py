@@ -19,10 +19,10 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges, ResponseRecorder
+from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.schemas import SchemaStatus
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata import indexes, key_index, schema_calls, schemas
 from themis_server.metadata.foreign_key_changes import plan_schema

@@ -26,7 +26,7 @@ from themis_server.coordinator.search.request import (
 )
 from themis_server.coordinator.search.runner import SearchRunner
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import session
+from themis_server.gateway.request import session
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES

@@ -22,7 +22,7 @@ from themis_server.config import Limits
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import origin_of
+from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.shard.read_guard import STRONG

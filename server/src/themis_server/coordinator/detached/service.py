@@ -27,8 +27,8 @@ from themis_server.coordinator.query_access import may_read_text, rights_revoked
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
-from themis_server.gateway.commands import digest
-from themis_server.gateway.idempotency_keys import former_key, origin_of, query_pool_id
+from themis_server.gateway.documents.commands import digest
+from themis_server.gateway.request.idempotency_keys import former_key, origin_of, query_pool_id
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import Principal

@@ -8,8 +8,8 @@ import msgspec
 
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.errors import ErrorCode
-from themis_server.gateway.idempotency_keys import SERVER_POOL
-from themis_server.gateway.records import Records
+from themis_server.gateway.request.idempotency_keys import SERVER_POOL
+from themis_server.gateway.transactions.records import Records
 from themis_server.metadata.catalog_records import NamespaceId
 
 DetachedState: TypeAlias = Literal["waiting", "running", "succeeded", "failed", "stopped", "unreachable", "lost"]

@@ -17,7 +17,7 @@ from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.query.errors import Number
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.conditions import Junction, leaves

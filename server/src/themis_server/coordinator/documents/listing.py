@@ -9,11 +9,11 @@ from typing import Final
 from msgspec import Raw
 
 from themis_server.coordinator.documents.statements import PageShape
-from themis_server.gateway.bindings import collection_replaced
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.scan import Page, Scanner
+from themis_server.gateway.reads.scan import Page, Scanner
+from themis_server.gateway.request.bindings import collection_replaced
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.storage import attributes, exact_json
 
 _SKIP_BATCH: Final = 1000

@@ -19,11 +19,11 @@ from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_manager import FirstResponse, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import session
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import IdempotencyKey
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.request import session
+from themis_server.gateway.request.idempotency_keys import IdempotencyKey
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.ids import RequestIds
 from themis_server.query.commit.pending import write_set_name

@@ -14,13 +14,13 @@ from themis_server._generated.names import Key, key_of
 from themis_server.clock import Clock
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway import sequence_suspension
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.ddl import sequence_suspension
+from themis_server.gateway.documents.sequence_defaults import create_sequences
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import QualifiedName
-from themis_server.gateway.sequence_defaults import create_sequences
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
 from themis_server.security.rights import SYSTEM

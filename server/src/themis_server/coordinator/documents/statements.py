@@ -11,7 +11,7 @@ from themis_server.coordinator import document_filters
 from themis_server.coordinator.documents.keyset import KeysetOrder, SortField
 from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.updater import DocumentUpdate
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.elements import ArrayMatching, meets_array
 from themis_server.query.filters.negated_ranges import negated_intervals

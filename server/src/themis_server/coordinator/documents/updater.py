@@ -20,13 +20,13 @@ from themis_server._generated.names import Key
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS
-from themis_server.gateway.commands import digest, key_in_collection, outcome_error
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.documents.commands import digest, key_in_collection, outcome_error
+from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.idempotency_keys import former_key
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.idempotency_keys import former_key
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report

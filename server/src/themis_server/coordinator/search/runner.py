@@ -17,7 +17,7 @@ from themis_server.coordinator.search.defaults import with_defaults
 from themis_server.coordinator.search.request import Search
 from themis_server.coordinator.search.statement import SAMPLE_SIZE, compile_field_check, compile_search
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.query.errors import Number
 from themis_server.security.rights import Principal
 

@@ -8,12 +8,12 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, namespace_converting
-from themis_server.gateway import shard_versions
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX
 from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.routing import rerouting
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards import versions as shard_versions
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata import change_logs
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.catalog_records import ChangeLog

@@ -22,9 +22,9 @@ from themis_server.gateway.feed.listing import ListingEntry, SnapshotLister
 from themis_server.gateway.feed.position import LogCursor, Position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.reads.scan import Scanner
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.scan import Scanner
 from themis_server.gateway.transactions.foreign_keys.write_order import in_stages
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_keys import ForeignKeys

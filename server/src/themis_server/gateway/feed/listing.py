@@ -15,8 +15,8 @@ from cachetools import LRUCache
 
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.scan import Scanner
+from themis_server.gateway.reads.scan import Scanner
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.storage import values
 

@@ -26,8 +26,6 @@ from msgspec.structs import replace
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
-from themis_server.gateway.access import AccessControl
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
@@ -36,12 +34,14 @@ from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
 from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.watcher import WriteWatcher
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName, Resolver
+from themis_server.gateway.reads.scan import Scanner
+from themis_server.gateway.request.access import AccessControl
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.scan import Scanner
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.topology import shard_id
 from themis_server.query.commit.writing_store import Changes

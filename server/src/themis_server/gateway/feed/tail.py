@@ -8,7 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server.gateway.routing import rerouting
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.query.commit.writing_store import Changes
 from themis_server.shard.wire import PAGE_MAX, FeedCursor, FeedPart, FeedResult
 

@@ -8,10 +8,10 @@ from functools import lru_cache, partial
 from typing import Final, TypeAlias
 
 from themis_server.errors import ErrorCode
+from themis_server.gateway.documents.validation import document_after
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.shards import Shards
-from themis_server.gateway.validation import document_after
+from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.entries import ENTRIES_MAX, Index, parse_field
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
 from themis_server.metadata.catalog import Collection

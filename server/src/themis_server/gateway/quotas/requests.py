@@ -7,7 +7,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from contextlib import contextmanager
 
 from themis_server.clock import Clock
-from themis_server.gateway.access import AccessControl
+from themis_server.gateway.request.access import AccessControl
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.catalog_records import NamespaceId
 from themis_server.metadata.quotas import quota_error

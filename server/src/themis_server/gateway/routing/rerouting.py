@@ -15,7 +15,7 @@ from typing import Final, NamedTuple, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.provenance import ServedBy
+from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.shard.wire import PageResult
 from themis_server.storage.placement import placement_key

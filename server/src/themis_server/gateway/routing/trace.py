@@ -12,7 +12,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.request.provenance import Provenance
 
 _current: Final[ContextVar[RoutingTrace | None]] = ContextVar("routing_trace", default=None)
 current_trace: Final = _current.get

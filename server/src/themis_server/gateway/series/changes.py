@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from themis_server.errors import collection_not_found
 from themis_server.gateway.routing.replica_selection import Placement
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import PointsPart

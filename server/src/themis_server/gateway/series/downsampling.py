@@ -19,8 +19,8 @@ from numpy.typing import NDArray
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.resolve import Action, QualifiedName, Resolver
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, QualifiedName, Resolver
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS

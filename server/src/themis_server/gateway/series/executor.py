@@ -11,9 +11,9 @@ from typing import Final, TypeVar
 import numpy as np
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.gateway.series.cursor import PointCursor, raw_portions
 from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.latest import fold_latest

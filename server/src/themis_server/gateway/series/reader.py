@@ -9,14 +9,14 @@ from dataclasses import replace
 from typing import Final, TypeVar
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.selection import SeriesSelector, Tags
 from themis_server.gateway.series.source import PointSource
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog import Collection
 from themis_server.timeseries.memory import MemoryExceeded
 from themis_server.timeseries.points import Series

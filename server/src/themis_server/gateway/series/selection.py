@@ -18,11 +18,11 @@ from cachetools import LRUCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.provenance import advance_session
-from themis_server.gateway.read_session import ReadSession
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request.provenance import advance_session
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.rerouting import split
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.entries import Field, Index, IndexCondition, Span, parse_field, spans
 from themis_server.shard.read_guard import Consistency
 from themis_server.storage import values

@@ -15,12 +15,12 @@ from prometheus_client import Counter
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
-from themis_server.gateway.bindings import batch_bindings
-from themis_server.gateway.commands import ABSENT, rules_too_old
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.documents.commands import ABSENT, rules_too_old
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.request.bindings import batch_bindings
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.metadata.catalog import Collection
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text

@@ -10,7 +10,7 @@ from typing import Any, Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.rounds import Round, notify
 from themis_server.gateway.snapshots.snapshot import Snapshot

@@ -8,7 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server.gateway.routing.rerouting import PageRequest
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.shard_map import ShardMap
 from themis_server.metadata.topology import Topology
 from themis_server.metadata.topology import shard_id as shard_name

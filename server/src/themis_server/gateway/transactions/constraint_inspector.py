@@ -8,10 +8,9 @@ from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.retry import Retrier
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import CollectionHandle
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import (
     ChildLink,
@@ -23,6 +22,7 @@ from themis_server.gateway.transactions.foreign_keys.children import (
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
+from themis_server.gateway.writes.retry import Retrier
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.query.commit.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements

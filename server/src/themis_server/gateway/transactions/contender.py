@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Final
 
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.reservations import WHOLE_COLLECTIONS_AFTER, LeaseTerms, Reservations

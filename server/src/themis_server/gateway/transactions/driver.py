@@ -10,9 +10,9 @@ from typing import Final, TypeVar, cast
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.routing.trace import untraced
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply
 from themis_server.metadata.topology import shard_id
 from themis_server.statemachine.command import TransactionCommand

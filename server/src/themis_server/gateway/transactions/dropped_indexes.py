@@ -7,7 +7,7 @@ maintain them must not commit before every shard does.
 from __future__ import annotations
 
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog import Catalog, Collection
 

@@ -13,18 +13,18 @@ from msgspec.structs import replace
 from themis_server._generated.models import TransactionMode
 from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, invalid_urn
-from themis_server.gateway.commands import WriteLimits, outcome_error
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.documents.commands import WriteLimits, outcome_error
 from themis_server.gateway.pacer import SLICE
-from themis_server.gateway.provenance import Provenance
 from themis_server.gateway.quotas.growth import size_of_write
-from themis_server.gateway.resolve import Action, CollectionHandle, Resolver
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
-from themis_server.gateway.write import Applied, ItemResult
+from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.query.commit.reads import StatementReads
 from themis_server.statemachine.command import Status, WriteOp
 

@@ -17,10 +17,10 @@ from msgspec.structs import replace
 
 from themis_server._generated.urn import parse_prefix, uuid_to_bytes
 from themis_server.errors import ThemisServerError, entity_not_found
-from themis_server.gateway.commands import CommandBuilder
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.resolve import Action, Resolver
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, Resolver
 from themis_server.gateway.transactions.foreign_keys.committed_children import LastWrite, ValidatedChildren
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.operations import TransactionItem, check_limits, parse_urns

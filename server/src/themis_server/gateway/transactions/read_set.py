@@ -9,9 +9,9 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.resolve import Action, QualifiedName, Resolver
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, QualifiedName, Resolver
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.shard_map import ShardMap

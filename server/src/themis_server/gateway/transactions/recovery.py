@@ -7,7 +7,7 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import abort_orphan, recover
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.metadata.topology import shard_id

@@ -13,9 +13,9 @@ from itertools import chain
 from typing import Final
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.commands import CommandBuilder
+from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink
 from themis_server.gateway.transactions.foreign_keys.committed_children import CommittedChildren

@@ -13,15 +13,15 @@ from typing import Final, NamedTuple
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout
-from themis_server.gateway.access import AccessControl
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.resolve import Action, Resolver
-from themis_server.gateway.retry import Retrier
+from themis_server.gateway.request.access import AccessControl
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.resolution.resolver import Action, Resolver
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.transactions.coordinator import Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
 from themis_server.gateway.transactions.tokens import ReservationToken
+from themis_server.gateway.writes.retry import Retrier
 from themis_server.metadata.catalog import Catalog
 from themis_server.query.commit.reads import StatementReads
 from themis_server.statemachine.command import (

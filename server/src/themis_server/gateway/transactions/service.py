@@ -20,17 +20,21 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.gateway.commands import CommandBuilder, digest, fingerprint, key_in_collection, rules_too_old
-from themis_server.gateway.context import BACKGROUND, RequestContext
-from themis_server.gateway.former_keys import FormerKeys
-from themis_server.gateway.idempotency_keys import SERVER_POOL, former_key, origin_of, write_pool_id
-from themis_server.gateway.provenance import Provenance
+from themis_server.gateway.documents.commands import (
+    CommandBuilder,
+    digest,
+    fingerprint,
+    key_in_collection,
+    rules_too_old,
+)
 from themis_server.gateway.quotas.storage import StorageQuotas
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.retry import ATTEMPTS_MAX, Retrier, is_rejection
+from themis_server.gateway.request.context import BACKGROUND, RequestContext
+from themis_server.gateway.request.idempotency_keys import SERVER_POOL, former_key, origin_of, write_pool_id
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailedError, Problem
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
@@ -44,7 +48,9 @@ from themis_server.gateway.transactions.transaction import (
     Retry,
     Transaction,
 )
-from themis_server.gateway.write import Applied, WriteOptions
+from themis_server.gateway.writes.former_keys import FormerKeys
+from themis_server.gateway.writes.path import Applied, WriteOptions
+from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejection
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp

@@ -9,7 +9,7 @@ import orjson
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.commands import PRESENT
+from themis_server.gateway.documents.commands import PRESENT
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Retry, RowChange, Transaction

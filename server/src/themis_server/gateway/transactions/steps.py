@@ -6,14 +6,14 @@ Each step gets the defaults that it would get on its own. Only the last state mu
 from __future__ import annotations
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.backfilled import complete_patch
-from themis_server.gateway.commands import CommandBuilder
-from themis_server.gateway.edge_endpoints import with_normalized_ends
-from themis_server.gateway.resolve import CollectionHandle
-from themis_server.gateway.sequence_defaults import with_numbers
+from themis_server.gateway.documents.backfilled import complete_patch
+from themis_server.gateway.documents.commands import CommandBuilder
+from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
+from themis_server.gateway.documents.sequence_defaults import with_numbers
+from themis_server.gateway.documents.validation import document_after, may_complete, validate_put
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
-from themis_server.gateway.validation import document_after, may_complete, validate_put
 from themis_server.metadata.catalog import Collection
 from themis_server.metadata.foreign_keys import ForeignKey
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp

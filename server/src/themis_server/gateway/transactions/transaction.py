@@ -16,22 +16,22 @@ from typing import Final, NamedTuple, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.backfilled import complete_patch
-from themis_server.gateway.commands import CommandBuilder, rules_too_old
-from themis_server.gateway.context import RequestContext
-from themis_server.gateway.edge_endpoints import with_normalized_ends
+from themis_server.gateway.documents.backfilled import complete_patch
+from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
+from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
+from themis_server.gateway.documents.sequence_defaults import with_numbers_in
+from themis_server.gateway.documents.validation import document_after, validate_put
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.sequence_defaults import with_numbers_in
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
-from themis_server.gateway.validation import document_after, validate_put
-from themis_server.gateway.write import bound_to
+from themis_server.gateway.writes.path import bound_to
 from themis_server.metadata.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import (

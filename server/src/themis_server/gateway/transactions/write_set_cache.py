@@ -15,7 +15,7 @@ from cachetools import FIFOCache
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.context import RequestContext
+from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.pending_writes import PendingWrites, ReplayContext
 from themis_server.query.commit.pending import OpenTransaction, parse_write_set_name

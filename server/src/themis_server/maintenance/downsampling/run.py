@@ -16,14 +16,14 @@ from msgspec.structs import replace
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.bindings import Bindings
-from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, QualifiedName
+from themis_server.gateway.request.bindings import Bindings
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.series.changes import changed_times
 from themis_server.gateway.series.downsampling import Downsampler, window_size_of
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.record import TEXT_CHARS_MAX
 from themis_server.jobs.resumer import JobFailedError, JobInterruptedError

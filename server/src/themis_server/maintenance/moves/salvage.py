@@ -10,10 +10,10 @@ from collections.abc import AsyncIterator
 from itertools import groupby
 from typing import Final
 
-from themis_server.gateway.bulk_loader import BulkLoader
-from themis_server.gateway.context import BACKGROUND
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.loading.bulk_loader import BulkLoader
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.maintenance.moves.range_scan import RangeScan
 from themis_server.metadata import indexes
 from themis_server.metadata.catalog import NO_EXTRAS

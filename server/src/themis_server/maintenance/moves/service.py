@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.moves import mover
 from themis_server.maintenance.moves.effects import (
     AwaitSeal,

@@ -11,8 +11,8 @@ from zlib import crc32
 
 import msgspec
 
-from themis_server.gateway.commands import rules_too_old
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.documents.commands import rules_too_old
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.maintenance.routed_indexes.range_scan import Pace

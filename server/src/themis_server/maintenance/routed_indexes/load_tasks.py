@@ -14,7 +14,7 @@ import orjson
 
 from themis_server._generated.names import looks_like_uuid
 from themis_server._generated.placement import TokenTable
-from themis_server.gateway.entity_runs import Entity, ShardRun, write_runs
+from themis_server.gateway.loading.entity_runs import Entity, ShardRun, write_runs
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import Holder

@@ -10,8 +10,8 @@ from typing import Final
 
 import msgspec
 
-from themis_server.gateway import run_loader
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.loading import run_loader
 from themis_server.maintenance.routed_indexes.cursor import Load, Pass
 from themis_server.maintenance.routed_indexes.load_tasks import (
     EVERYTHING,

@@ -12,7 +12,7 @@ from typing import Final, TypeAlias
 from themis_server.errors import not_ready
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.shard.read_guard import STRONG
 from themis_server.storage.pages import Pair
 

@@ -10,11 +10,11 @@ from typing import Final, Protocol
 import msgspec
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.index_progress import build_progress
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.index_progress import build_progress
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.global_indexes.constraint import put_copy
 from themis_server.gateway.transactions.transaction import DerivedWrite, Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within, read_claims

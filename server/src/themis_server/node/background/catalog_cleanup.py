@@ -8,7 +8,7 @@ from itertools import count
 from typing import Final
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.observability.log import get_logger
 
 _EVERY_S: Final = 10.0

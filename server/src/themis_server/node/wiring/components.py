@@ -14,10 +14,10 @@ from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.local_state import StateDatabase
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.local_state import StateDatabase
+from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog import Catalog
 from themis_server.metadata.local_cache import LocalCache
 from themis_server.metadata.store import MetadataStore

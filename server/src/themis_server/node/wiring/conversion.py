@@ -10,9 +10,9 @@ from themis_server.conversion.drain import Drain
 from themis_server.conversion.records import ConversionRecords
 from themis_server.conversion.resumer import ConversionResumer
 from themis_server.coordinator.query_manager import QueryManager
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.index_progress import SearchStatus
+from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.node.wiring.components import Components
 

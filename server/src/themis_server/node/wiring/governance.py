@@ -16,7 +16,7 @@ from themis_server.api.handlers.audit import AuditHandlers
 from themis_server.api.handlers.quotas import QuotaHandlers
 from themis_server.api.metering import Meter
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
 from themis_server.node.wiring.components import Components

@@ -6,9 +6,9 @@ from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.schema_change_request import RequestParser
 from themis_server.api.handlers.schema_changes import SchemaChangeHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.index_progress import SearchStatus
+from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.metadata.catalog_records import NamespaceOptions
 from themis_server.node.wiring.components import Components
 from themis_server.schema_changes.records import ChangeRecords

@@ -79,16 +79,16 @@ from themis_server.files.imports import Imports
 from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.spool import Spool
 from themis_server.files.staging import ImportJobs
-from themis_server.gateway.catalog import CatalogChanges
-from themis_server.gateway.catalog_broadcast import CatalogBroadcast
-from themis_server.gateway.collection_changes import CollectionChanges
-from themis_server.gateway.commands import WriteLimits
+from themis_server.gateway.ddl.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
+from themis_server.gateway.ddl.collection_changes import CollectionChanges
+from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.local_state import LocalShards, LocalState
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter
+from themis_server.gateway.shards.local_state import LocalShards, LocalState
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.indexes.fulltext import analyzers
 from themis_server.jobs.ownership import Membership

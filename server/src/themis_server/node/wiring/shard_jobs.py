@@ -8,7 +8,7 @@ from functools import partial
 from typing import Final, NamedTuple
 
 from themis_server.admission.background import as_background
-from themis_server.gateway.catalog import CatalogChanges
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.maintenance.index_builds import IndexBuildResumer, SearchBuilds

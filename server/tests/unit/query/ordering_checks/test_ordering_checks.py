@@ -11,7 +11,7 @@ from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.coordinator.documents import statements
-from themis_server.gateway.resolve import QualifiedName
+from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.store import TransactionLimits
 

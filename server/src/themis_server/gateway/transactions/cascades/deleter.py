@@ -9,7 +9,7 @@ from functools import partial
 from itertools import chain
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.service import TransactionService

@@ -16,16 +16,16 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.context import BACKGROUND
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.records import identity_of
-from themis_server.gateway.resolve import Action, CollectionHandle
+from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.cascades.deleter import CascadeDeleter
 from themis_server.gateway.transactions.cascades.preflight import Preflight
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
+from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Options, TransactionService
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.jobs.execution import Execution
@@ -47,7 +47,7 @@ _REFUSALS: Final = ErrorCode.FOREIGN_KEY_VIOLATION, ErrorCode.UNIQUE_VIOLATION, 
 
 
 def receipt_name(root: bytes, version: int) -> str:
-    """Return the name of the record (see `gateway.records`) that the last transaction of a delete leaves."""
+    """Return the name of the record (see `transactions.records`) that the last transaction of a delete leaves."""
     return f"cascade\n{root.hex()}\n{version}"
 
 

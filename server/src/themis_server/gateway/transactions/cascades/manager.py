@@ -9,15 +9,15 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway.provenance import Provenance
-from themis_server.gateway.records import Records
-from themis_server.gateway.scan import Scanner
+from themis_server.gateway.reads.scan import Scanner
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
 from themis_server.gateway.transactions.cascades.resumer import CascadeResumer, cascade_job_id, payload_of
 from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.transaction import Item
-from themis_server.gateway.write import Applied
+from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
 from themis_server.metadata.catalog_records import CascadeRecord
 from themis_server.statemachine.command import Write, WriteOp

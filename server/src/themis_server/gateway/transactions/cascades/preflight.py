@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Sequence
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.commands import CommandBuilder
-from themis_server.gateway.resolve import CollectionHandle
+from themis_server.gateway.documents.commands import CommandBuilder
+from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import keys_below
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector

@@ -7,9 +7,9 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.gateway.records import Records
 from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.cascades.job import FINGERPRINT, CascadeJob, JobContext, receipt_name
+from themis_server.gateway.transactions.records import Records
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Final, Protocol
 
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of, keys_below
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink, Reader, candidates, links_among

@@ -8,7 +8,7 @@ from itertools import compress, product
 from typing import Any, Final, NamedTuple
 
 from themis_server.gateway.routing.replica_selection import Placement
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Awaitable, Callable, Container, Iterable, Mapping
 from typing import Final
 
-from themis_server.gateway.resolve import Action, CollectionHandle
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import (
     ChildLink,

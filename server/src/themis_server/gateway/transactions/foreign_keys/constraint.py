@@ -19,8 +19,8 @@ import orjson
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.gateway.commands import PRESENT
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.documents.commands import PRESENT
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
 from themis_server.gateway.transactions.foreign_keys.committed_children import (

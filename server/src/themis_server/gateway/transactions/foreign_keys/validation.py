@@ -23,10 +23,10 @@ from tenacity import (
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.index_progress import build_progress
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.routing.router import Router
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.index_progress import build_progress
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within
 from themis_server.gateway.transactions.unique.claims import IndexClaims

@@ -15,7 +15,7 @@ from math import prod
 from typing import Any, Final, NamedTuple
 
 from themis_server._generated.names import key_of
-from themis_server.gateway.shards import Shards
+from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.children import spellings_in_use
 from themis_server.gateway.transactions.transaction import Transaction, too_large
 from themis_server.gateway.transactions.unique.claims import Value

@@ -1,0 +1,8 @@
+"""Catalog changes that involve more than the catalog: checks in the shards, and waits for other nodes.
+
+catalog               idempotency records, and drops that remove data
+collection_changes    truncate and rename
+graphs                named graphs
+catalog_broadcast     waits until the other nodes have seen a change
+sequence_suspension   suspends sequences after a recovery from quorum loss
+"""

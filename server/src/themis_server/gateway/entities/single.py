@@ -1,0 +1,249 @@
+"""Reads and writes of single entities."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+import msgspec
+
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.documents.commands import ABSENT, key_in_collection, outcome_error
+from themis_server.gateway.documents.validation import (
+    UNVALIDATED,
+    Validation,
+    replay_only,
+    revision_of,
+    validate_patch,
+    validate_put,
+)
+from themis_server.gateway.entities.generated_keys import GeneratedKeys
+from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.idempotency_keys import former_key, origin_of, uuid_of_idempotency_key, write_pool_id
+from themis_server.gateway.request.provenance import Provenance, ServedBy
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
+from themis_server.gateway.routing.router import Router
+from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
+from themis_server.gateway.writes.retry import is_rejection
+from themis_server.metadata.catalog import Collection
+from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
+from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
+from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.storage.placement import placement_text
+
+_STRONG: Final = ReadRequirement()
+_READ: Final = Action.READ
+
+
+class Found(msgspec.Struct, frozen=True, gc=False):
+    """The result of a read. `stored` is the stored form (see `storage.values`), None if there is no such entity."""
+
+    collection: Collection
+    stored: bytes | None
+    served: ServedBy
+
+
+class Written(msgspec.Struct, frozen=True, gc=False):
+    """A write that was applied, now or (`replayed`) by an earlier request with the same idempotency key."""
+
+    version: int
+    created: bool
+    replayed: bool
+    served: ServedBy
+    uuid: str
+    """For a new document with a primary key, the uuid derived from that key."""
+    session: Mapping[str, int] | None = None
+    """If it ran as a transaction: the version of each shard that took part."""
+
+
+class NotWritten(ThemisServerError):
+    """A shard did not apply a write. It carries the version that the shard checked, which the session has now seen."""
+
+    __slots__ = ("replayed", "served")
+
+    def __init__(self, error: ThemisServerError, served: ServedBy, *, replayed: bool) -> None:
+        super().__init__(error.code, error.detail, **error.fields)
+        self.served = served
+        self.replayed = replayed
+
+
+class Entities:
+    """Reads and writes one entity, given as its normalized URN up to the uuid (`prefix`) and its lower-case uuid."""
+
+    def __init__(
+        self, resolver: Resolver, router: Router, shards: Shards, writes: WritePath, keys: GeneratedKeys
+    ) -> None:
+        self._resolver = resolver
+        self._router = router
+        self._shards = shards
+        self._writes = writes
+        self._generated_keys = keys
+
+    async def read(self, context: RequestContext, prefix: str, uuid: str, routed_by: str = "") -> Found:
+        """Read an entity from a replica that meets the context's consistency level.
+
+        A client may send only the session entry of the shard that owns the key `routed_by`. If that is not the entity's
+        placement key, the entry that matters may be missing, and only a strong read is sure to satisfy it.
+
+        Raises:
+            ThemisServerError: the collection cannot be resolved, or no such replica is reachable.
+        """
+        handle = self._resolver.resolve_cached(context, prefix, _READ)
+        if handle is None:
+            handle = await self._resolver.resolve(context, prefix, _READ)
+        return await self._read(handle, uuid, context.consistency, routed_by)
+
+    async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency, routed_by: str = "") -> Found:
+        collection, binary = handle.collection, uuid_to_bytes(uuid)
+        key = placement_text(collection.id, uuid)
+        if consistency is STRONG:
+            shard_id = self._router.shard_of(key)
+            if hit := self._shards.get_local(shard_id, collection.id, binary, _STRONG):
+                return Found(collection, *hit)
+        else:
+            shard_map = self._shards.routing.shard_map_for(consistency)
+            shard_id = shard_map.shard_of(key)
+            # After any conversion, `session.since_conversions` gives every shard an entry that the client did not send.
+            if routed_by and routed_by != key and consistency.session.get(shard_id, 0) <= shard_map.min_version:
+                consistency = STRONG
+        entity = await self._shards.read_one(shard_id, collection.id.to_bytes(4) + binary, consistency)
+        if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
+            return await self._read(replacement, uuid, consistency, routed_by)
+        return Found(collection, entity.stored, entity.served)
+
+    async def write(
+        self,
+        context: RequestContext,
+        op: WriteOp,
+        prefix: str,
+        uuid: str,
+        document: bytes,
+        expect: tuple[int, ...] | None,
+        key: str | None,
+        name: str = "",
+        *,
+        is_new: bool = False,
+    ) -> Written:
+        """Write one entity.
+
+        Args:
+            context: of the request.
+            op: put, patch or delete.
+            prefix: the normalized URN up to the uuid.
+            uuid: in lower case.
+            document: JSON: the document of a put, the merge patch of a patch; empty for a delete.
+            expect: the versions it may have now (see `statemachine.command.Write`); None for any.
+            key: the idempotency key, if any.
+            name: the name to store with the entity; if empty, it keeps the one it has.
+            is_new: the uuid was generated for this write, so a primary key overrides it.
+
+        Raises:
+            NotWritten: the shard processed the write and did not apply it.
+            ThemisServerError: the collection cannot be resolved, or the shard cannot be reached.
+        """
+
+        async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
+            nonlocal document
+            collection, target, own, used = handle.collection, uuid, None, key
+            if expect == ABSENT and op is WriteOp.PUT and not name:
+                # A put only tells its sender the row's key, and an SDK does not repeat it once it has the answer.
+                is_repeatable = is_new or origin_of(key) != KeyOrigin.GENERATED
+                document = await self._generated_keys.complete(collection, document, key if is_repeatable else None)
+            if is_new and collection.schema is not None and (own := collection.schema.key(document)) is not None:
+                target = own.uuid
+            if former := former_key(key):
+                earlier = uuid_of_idempotency_key(former) if is_new and own is None else target
+                if await self._writes.former_keys.is_recorded(former, [(collection, uuid_to_bytes(earlier))]):
+                    used, target = former, earlier
+            change_feed = collection.record.options.change_feed
+            write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
+            if self._writes.constrained.covers(collection):
+                return await self._write_constrained(handle, target, write, used), None
+            return await self._attempt(handle, target, write, used, table_epoch)
+
+        action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
+        result, _ = await self._writes.retrier.run(await self._resolver.resolve(context, prefix, action), attempt)
+        if isinstance(result, ThemisServerError):
+            raise result
+        return result
+
+    async def write_once(self, handle: CollectionHandle, write: Write) -> Written | ThemisServerError:
+        """Make one attempt at a write to a collection without constraints; raises if the document is invalid.
+
+        If the handle is stale, the result is a rejection (see `gateway.writes.retry`).
+        """
+        uuid, write = uuid_from_bytes(write.uuid), bound_to(handle.collection, write)
+        return (await self._attempt(handle, uuid, write, None, self._router.table_epoch))[0]
+
+    async def _attempt(
+        self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
+    ) -> _Result:
+        collection, commands = handle.collection, self._writes.commands
+        if key is not None and collection.record.converted is not None:
+            await self._writes.former_keys.require_unused(key, [(collection, write.uuid)], commands.now_ms())
+        shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
+        if collection.schema is not None and write.op != WriteOp.DELETE:
+            try:
+                write, validation = await self._validate(handle, uuid, write)
+            except ThemisServerError as error:
+                if error.code != ErrorCode.SCHEMA_VIOLATION or key is None:
+                    raise
+                # An earlier request with this key may have been applied under an earlier schema.
+                validation, violation = replay_only(write), error
+        scoped_key = key_in_collection(key, collection.id)
+        command = commands.command(
+            (write,),
+            scoped_key,
+            pool=write_pool_id(origin_of(key), collection.namespace),
+            table_epoch=table_epoch,
+            validation=validation,
+            catalog_revision=handle.catalog_revision,
+        )
+        proposed = await self._writes.propose_one(shard_id, command)
+        if isinstance(proposed, ThemisServerError):
+            if violation is not None and (
+                proposed.code == ErrorCode.SCHEMA_CHANGED
+                # The sender has used the idempotency key again for the put under the key that it was told.
+                or (proposed.code == ErrorCode.IDEMPOTENCY_KEY_REUSED and "key" in violation.fields)
+            ):
+                return violation, None
+            return proposed, proposed if is_rejection(proposed) else None
+        result, node_id = proposed
+        outcome = result.outcomes[0]
+        served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
+        if outcome.status in SUCCEEDED:
+            return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None
+        failure = outcome_error(outcome, collection, collection.prefix.text + uuid, commands.limits, write)
+        assert failure is not None
+        return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
+
+    async def _write_constrained(
+        self, handle: CollectionHandle, uuid: str, mutation: Write, key: str | None
+    ) -> Written | ThemisServerError:
+        provenance = Provenance(self._shards.routing.me)
+        (result,) = await self._writes.constrained.write(handle, [mutation], WriteOptions(key), provenance)
+        if isinstance(result, ThemisServerError):
+            return result
+        outcome, write, collection, replayed = result.outcome, result.write, result.collection, result.replayed
+        shard_id = self._router.owner(write.placement)
+        served = ServedBy(provenance.node_id, shard_id, ROLES[0], None, provenance.session.get(shard_id, 0))
+        failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
+        if failure is not None:
+            return NotWritten(failure, served, replayed=replayed)
+        return Written(outcome.version, outcome.status == Status.CREATED, replayed, served, uuid, provenance.session)
+
+    async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
+        """Return the write with the schema's defaults, and what it was validated against."""
+        collection, commands = handle.collection, self._writes.commands
+        bytes_max = commands.limits.document_bytes_max
+        if requested.op == WriteOp.PUT:
+            (write,) = await self._writes.with_numbers(collection, [requested])
+            write = await validate_put(collection, write, commands.now_ms(), bytes_max)
+            return write, Validation(revision_of(collection), requested=(requested,))
+        found = await self._read(handle, uuid, STRONG)
+        return await validate_patch(collection, requested, found.stored, bytes_max)
+
+
+_Result = tuple[Written | ThemisServerError, ThemisServerError | None]

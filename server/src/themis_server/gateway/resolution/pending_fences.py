@@ -1,0 +1,83 @@
+"""Makes a truncate or a rename atomic, although nodes learn of it at different times.
+
+Until the shards reject them, nodes with a stale catalog go on using the old id or name. So no node uses the new one
+while its record has a `PendingFence`. Any node that needs the collection completes the fence itself, which also
+finishes the work of one that has crashed. The fences of one catalog transaction are completed together, so that
+no node still uses one old collection after another has used a new one.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway.resolution.catalog_lease import CatalogLease
+from themis_server.gateway.routing.trace import untraced
+from themis_server.gateway.shards.operations import Shards
+from themis_server.metadata import collection_changes
+from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.storage.placement import slot_of
+
+
+class PendingFences:
+    """Completes pending fences, with one task for all requests that wait for a collection. Event loop only."""
+
+    def __init__(
+        self,
+        catalog: Catalog,
+        shards: Shards,
+        lease: CatalogLease,
+        fence: Callable[[Sequence[int], int], Awaitable[None]],
+    ) -> None:
+        self._catalog = catalog
+        self._shards = shards
+        self._lease = lease
+        self._fence = fence
+        self.notify_nodes: Callable[[], Awaitable[bool]] = _notify_nobody
+        """Brings the catalogs of the other nodes up to date; returns whether all have confirmed that."""
+        self._running: dict[tuple[str, int], asyncio.Task[ThemisServerError | None]] = {}
+
+    async def complete(self, collection: Collection) -> None:
+        """Complete the fence of a collection, unless its record changes first. Idempotent; raises not_ready."""
+        if (pending := collection.record.pending_fence) is None:
+            return
+        if (group := (collection.namespace, collection.revision)) not in self._running:
+            self._running[group] = asyncio.create_task(self._run(collection), name="pending-fence")
+        if (error := await asyncio.shield(self._running[group])) is not None:
+            change = "truncate" if pending.replaced else "rename"
+            raise not_ready(f"the {change} of collection {collection.name!r} is unfinished ({error.detail}); retry")
+
+    async def _run(self, first: Collection) -> ThemisServerError | None:
+        siblings = self._catalog.collections.get(first.namespace, {}).values()
+        together = [one for one in siblings if one.revision == first.revision and one.record.pending_fence is not None]
+        collections = [first, *[one for one in together if one.id != first.id]]
+        try:
+            with untraced():
+                await self._fence_shards(collections, first.revision)
+                await collection_changes.clear_fences(self._catalog, collections)
+        except ThemisServerError as error:
+            return None if error.code == ErrorCode.METADATA_CONFLICT else error
+        finally:
+            del self._running[first.namespace, first.revision]
+        return None
+
+    async def _fence_shards(self, collections: Sequence[Collection], revision: int) -> None:
+        catalog = self._catalog
+        pending = {one.id: fence for one in collections if (fence := one.record.pending_fence) is not None}
+        fenced = set[int]()
+        for number, fence in pending.items():
+            # A stale node that deletes a parent would look for its children under the old id.
+            fenced |= {fence.replaced[0], *catalog.foreign_keys.parents_of(number)} if fence.replaced else {number}
+        await self._fence(sorted(fenced), revision)
+        if any([fence.is_retained for fence in pending.values()]):
+            # The shards still serve the old id, so no node may be left that reads by it.
+            await self._lease.revoke_others(self.notify_nodes)
+        if dropped := [number for fence in pending.values() if not fence.is_retained for number in fence.replaced]:
+            await self._shards.drop_collections(dropped, owners_only=True)  # the drop stops stale reads
+            if slot_of(collections[0].id) is None:  # otherwise the catalog cleanup tells the remaining shards
+                await catalog.end_drop(dropped)
+
+
+async def _notify_nobody() -> bool:
+    return False

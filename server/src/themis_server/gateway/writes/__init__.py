@@ -1,0 +1,9 @@
+"""The write path of single shards.
+
+Invariant: a write that may have been applied is sent again only if it is idempotent.
+
+    path          validate, encode, route and propose
+    waves         divides the writes of a request into commands
+    retry         the one retry loop
+    former_keys   idempotency keys from before a conversion or a change of the access mode
+"""
