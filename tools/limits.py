@@ -107,8 +107,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Indexes and schemas": (
         Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),
         Limit("collections and unique indexes ever created in a colocated slot", "storage.placement:SERIALS"),
-        Limit("indexes of a collection", "metadata.indexes:INDEXES_MAX"),
-        Limit("global indexes of a collection", "metadata.indexes:GLOBAL_INDEXES_MAX"),
+        Limit("indexes of a collection", "metadata.ddl.indexes:INDEXES_MAX"),
+        Limit("global indexes of a collection", "metadata.ddl.indexes:GLOBAL_INDEXES_MAX"),
         Limit("unfinished schema changes of a namespace", "schema_changes.records:_UNFINISHED_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),
         Limit("array elements of a document in a unique index", "gateway.transactions.unique.claims:VALUES_MAX"),
@@ -195,7 +195,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("aggregates of one query", "PointsQuery/aggregates/maxItems"),
     ),
     "Resharding": (
-        Limit("shards, including removed ones that are not deleted yet", "metadata.shard_changes:SHARDS_MAX"),
+        Limit("shards, including removed ones that are not deleted yet", "metadata.topology.shard_changes:SHARDS_MAX"),
         Limit("hash ranges of one rebalance", "metadata.rebalance.job:RANGES_MAX"),
         Limit("moves at once", "metadata.rebalance.scheduler:PARALLEL_MAX"),
         Limit("running verifications of a node", "maintenance.verify.replicas:SCANS_MAX"),

@@ -168,7 +168,7 @@
 
 - name: token-of-a-namesake
   about: A removed user's token works for a new user of the same name.
-  file: themis_server/metadata/access.py
+  file: themis_server/metadata/catalog/access.py
   find: " or user.id != token.user_id"
   replace: ""
   cases:
@@ -176,7 +176,7 @@
 
 - name: rights-of-a-namesake
   about: A removed user has the rights of a new user of the same name.
-  file: themis_server/metadata/access.py
+  file: themis_server/metadata/catalog/access.py
   find: " or user.id != principal.user_id"
   replace: ""
   cases:
@@ -184,7 +184,7 @@
 
 - name: session-outlives-password
   about: "A session outlives its password."
-  file: themis_server/metadata/access.py
+  file: themis_server/metadata/catalog/access.py
   find: "if token.is_session and ("
   replace: "if False and ("
   cases:
@@ -192,7 +192,7 @@
 
 - name: rights-cached-for-ever
   about: "A revocation does not reach cached rights."
-  file: themis_server/metadata/access.py
+  file: themis_server/metadata/catalog/access.py
   find: "        self._rights.clear()\n        changed,"
   replace: "        changed,"
   cases:
@@ -200,7 +200,7 @@
 
 - name: grants-outlive-namespace
   about: "Grants outlive their namespace."
-  file: themis_server/metadata/catalog.py
+  file: themis_server/metadata/catalog/catalog.py
   find: "*self.access.revocations(name), "
   replace: ""
   cases:
@@ -208,7 +208,7 @@
 
 - name: scopes-outlive-namespace
   about: "The scope of a token outlives its namespace."
-  file: themis_server/metadata/catalog.py
+  file: themis_server/metadata/catalog/catalog.py
   find: ", *scopes[1]]"
   replace: "]"
   cases:

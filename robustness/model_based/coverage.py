@@ -168,7 +168,7 @@ PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
 """Faults that the tester must find: functions of the server, with what they return instead."""
 PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "unclaimed-values": {"themis_server.gateway.transactions.unique.constraint:_Ledger.apply": []},
-    "forgotten-children": {"themis_server.metadata.foreign_keys:ForeignKeys.referring_to": []},
+    "forgotten-children": {"themis_server.metadata.catalog.foreign_keys:ForeignKeys.referring_to": []},
     "applied-twice": {"themis_server.gateway.transactions.service:_identity": None},
     "silent-feed": {"themis_server.shard.feed_reads:_item": None},
     "moving-snapshot": {

@@ -11,14 +11,14 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import assignments
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.store import Put
-from themis_server.metadata.topology import KEY, NODES, Node, NodeReport, Topology, TopologyView
-from themis_server.metadata.topology_gossip import TopologyGossip
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.membership.gossip import TopologyGossip
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.stores.protocol import Put
+from themis_server.metadata.topology import assignments
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import KEY, NODES, Node, NodeReport, Topology, TopologyView
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
@@ -44,7 +44,7 @@ _EVENTS_MS = 1500
 
 
 class _OnDisk:
-    """What a node has seen of the metadata, kept in its state (`metadata.local_cache.LocalCache`)."""
+    """What a node has seen of the metadata, kept in its state (`metadata.stores.local_cache.LocalCache`)."""
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine

@@ -45,9 +45,9 @@ from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import Item, Retry
 from themis_server.gateway.writes.path import Applied
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, version_digest
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord
+from themis_server.metadata.topology.model import shard_id
 from themis_server.shard.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.storage import keys

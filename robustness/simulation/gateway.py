@@ -31,7 +31,7 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards.operations import Shards
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.peer.errors import PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.local import LocalHost

@@ -25,7 +25,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
-from themis_server.metadata.topology import Move, Pace, Topology
+from themis_server.metadata.topology.model import Move, Pace, Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult, Seal

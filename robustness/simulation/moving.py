@@ -16,8 +16,8 @@ from robustness.simulation.model import hash_of
 from robustness.simulation.serving import COLLECTION
 from themis_server._generated.placement import HASH_MAX, TokenTable
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import moves
-from themis_server.metadata.topology import Move, Pace, Topology, shard_id
+from themis_server.metadata.topology import moves
+from themis_server.metadata.topology.model import Move, Pace, Topology, shard_id
 from themis_server.statemachine import collection_stats, move_manifest, move_rows
 from themis_server.statemachine.command import SetOwnership, encode_command
 from themis_server.statemachine.move_commands import MoveCommand, Phase

@@ -13,7 +13,7 @@ from robustness.simulation.model import EntityState
 from robustness.simulation.process import Process
 from robustness.simulation.serving import COLLECTION, unpacked
 from themis_server import __version__
-from themis_server.metadata.topology import Node, Topology
+from themis_server.metadata.topology.model import Node, Topology
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.storage import keys, values

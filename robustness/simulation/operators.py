@@ -16,8 +16,8 @@ from msgspec import structs
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.process import Process
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import assignments, transitions
-from themis_server.metadata.topology import ReplicaPlacement, Role, Topology
+from themis_server.metadata.topology import assignments, transitions
+from themis_server.metadata.topology.model import ReplicaPlacement, Role, Topology
 
 if TYPE_CHECKING:
     from robustness.simulation.world import World

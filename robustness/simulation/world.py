@@ -29,7 +29,7 @@ from robustness.simulation.plan import Plan
 from robustness.simulation.queries import QueryWorkload
 from robustness.simulation.trace import Trace
 from themis_server._generated.placement import TokenTable
-from themis_server.metadata.topology import ReplicaPlacement, Topology, initial
+from themis_server.metadata.topology.model import ReplicaPlacement, Topology, initial
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 _START_UNIX_MS = 1_767_225_600_000

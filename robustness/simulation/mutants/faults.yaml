@@ -559,7 +559,7 @@
 - name: abandoned attempt commits
   about: A delayed commit takes effect after the source was unsealed.
   changes:
-    - function: themis_server.metadata.moves:commit
+    - function: themis_server.metadata.topology.moves:commit
       old: " or move.attempt != attempt"
       new: ""
   caught_by: [every move ends, the cluster becomes whole again, no update is lost, reads return what was written, commands match the model, replicas hold what was written]

@@ -8,8 +8,8 @@ import pytest
 
 from robustness.simulation.plan import draw
 from robustness.simulation.world import World
-from themis_server.metadata import transitions
-from themis_server.metadata.topology import ReplicaPlacement, Topology
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.model import ReplicaPlacement, Topology
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 pytestmark = pytest.mark.timeout(60)

@@ -7,7 +7,7 @@ from themis_server import __version__
 from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions
 from themis_server.backup.plan import Expectation, Plan
-from themis_server.metadata.catalog_records import (
+from themis_server.metadata.catalog.records import (
     CollectionOptions,
     CollectionRecord,
     IndexesRecord,

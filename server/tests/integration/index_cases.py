@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from server.tests.integration.cases import Call, Case, Stage, call, name, reused, urn
-from themis_server.metadata.indexes import INDEXES_MAX
+from themis_server.metadata.ddl.indexes import INDEXES_MAX
 from tools.waiting import wait_for
 
 _AT: Mapping[str, str] = {"namespace": "spec", "collection": "docs"}

@@ -25,7 +25,7 @@ from themis_server.backup.definitions import Definitions
 from themis_server.backup.manifest import File
 from themis_server.backup.stream import Begin, Content, End
 from themis_server.cli.admin import main
-from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord, Uniqueness
+from themis_server.metadata.catalog.records import IndexesRecord, IndexRecord, Uniqueness
 from themis_server.security.master_keys import create_key_file
 from tools.tree import ROOT
 from tools.waiting import wait_for

@@ -18,7 +18,7 @@ from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, commit, ended, fill, load, start
 from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient
 from themis_server.cli.admin import main
-from themis_server.metadata.indexes import INDEXES_MAX
+from themis_server.metadata.ddl.indexes import INDEXES_MAX
 from tools.waiting import wait_for
 
 _numbers = itertools.count()

@@ -17,8 +17,8 @@ from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.store import Delete, Listing, Put, Value
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
+from themis_server.metadata.stores.protocol import Delete, Listing, Put, Value
+from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
 from themis_server.observability.history import HISTORY_METRICS
 from themis_server.peer.errors import PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress

@@ -10,8 +10,8 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.maintenance.downsampling import rules
 from themis_server.maintenance.downsampling.run import RunServices
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import DownsamplingRule
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import DownsamplingRule
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json
 

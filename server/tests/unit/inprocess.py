@@ -36,11 +36,11 @@ from themis_server.gateway.routing.replica_selection import METADATA, Routing
 from themis_server.gateway.shards.operations import Shards
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection
-from themis_server.metadata.catalog_records import NamespaceOptions, NamespaceRecord
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.topology_manager import load_or_create
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection
+from themis_server.metadata.catalog.records import NamespaceOptions, NamespaceRecord
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.manager import load_or_create
 from themis_server.peer import PeerAddress
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming

@@ -22,7 +22,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.entities.single import Found, Written
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.routing.hedge import Hedge
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.driver import DriverLimits

@@ -7,8 +7,8 @@ from themis_server.clock import SystemClock
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
-from themis_server.metadata import moves
-from themis_server.metadata.topology import Pace, shard_id
+from themis_server.metadata.topology import moves
+from themis_server.metadata.topology.model import Pace, shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
 

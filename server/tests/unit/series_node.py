@@ -16,7 +16,7 @@ from themis_server.gateway.series import source
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.timeseries import percentiles, reading, windows
 from themis_server.timeseries.json_input import parse_points

@@ -11,8 +11,8 @@ from unittest.mock import AsyncMock
 import pytest
 
 from server.tests.memory_engine import MemoryEngine
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.store import Compacted
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.stores.protocol import Compacted
 from themis_server.statemachine.meta import MetadataChange
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role

@@ -42,9 +42,9 @@ from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls
 from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import machine_of
 from themis_server.jobs.record import Job
-from themis_server.metadata import sites, transitions
-from themis_server.metadata.failure_domains import Domain, FailureDomains, voters_by_group
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.metadata.topology import sites, transitions
+from themis_server.metadata.topology.failure_domains import Domain, FailureDomains, voters_by_group
+from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.polling import poll, stop_after
 from themis_server.replication.views import GroupStatus
 from themis_server.statemachine.meta import GROUP
@@ -58,7 +58,7 @@ _RETRY_TIMEOUT_S: Final = 0.5
 
 
 class TopologyChanges(Protocol):
-    """Changes the topology in the metadata (see `metadata.topology_manager`)."""
+    """Changes the topology in the metadata (see `metadata.topology.manager`)."""
 
     async def change(self, transition: Callable[[Topology], Topology]) -> Topology:
         """Apply a transition to the latest topology and return the result."""

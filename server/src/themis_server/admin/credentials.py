@@ -14,10 +14,10 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.access import AccessEvent
-from themis_server.metadata.access import CHANGED, TOKENS, TokenRecord, UserRecord
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.access import CHANGED, TOKENS, TokenRecord, UserRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.log import get_logger
 from themis_server.security.passwords import is_same_password
 from themis_server.security.rights import ALL, Principal, QueryScope, Scope

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from themis_server.gateway.routing.cluster_health import Health, NodeHealth
 from themis_server.ids import machine_of
-from themis_server.metadata.failure_domains import FailureDomains
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.failure_domains import FailureDomains
+from themis_server.metadata.topology.model import Topology
 
 
 def cluster_findings(

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from themis_server.errors import forbidden
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.jobs.record import Job, JobAction
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.security.rights import ALL, Principal, Role
 
 _PERSONAL: Final[dict[str, Role]] = {"query": "reader", "import": "writer"}

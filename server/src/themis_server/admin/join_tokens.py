@@ -12,7 +12,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.store import Delete, MetadataStore, Put
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put
 from themis_server.security.tokens import JoinToken, find_token, make_token
 
 PREFIX: Final = "/join-tokens/"

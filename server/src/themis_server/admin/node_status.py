@@ -17,7 +17,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.maintenance.constraint_recovery import ConstraintReport
-from themis_server.metadata.high_water_mark import HighWaterMark
+from themis_server.metadata.stores.high_water_mark import HighWaterMark
 from themis_server.peer.identity import Identity
 from themis_server.polling import poll, stop_at
 from themis_server.replication.outcome import NotLeader

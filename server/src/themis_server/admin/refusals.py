@@ -14,7 +14,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.confidential import user_text
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from themis_server.gateway.routing.cluster_health import Health, Leader
-from themis_server.metadata.topology import ReplicaPlacement, Topology
+from themis_server.metadata.topology.model import ReplicaPlacement, Topology
 from themis_server.replication.views import GroupStatus
 
 Role: TypeAlias = Literal["voter", "learner", "none"]

@@ -13,7 +13,7 @@ from http import HTTPStatus
 
 from themis_server.admin.audit.files import AuditFiles
 from themis_server.admin.audit.reading import Filter, search
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
 from themis_server.observability.log import get_logger
 
 _log = get_logger(__name__)

@@ -13,9 +13,9 @@ from themis_server.admin.node_status import (
     encode_status_request,
 )
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import sites
-from themis_server.metadata.failure_domains import voters_by_group
-from themis_server.metadata.topology import Topology, TopologyView
+from themis_server.metadata.topology import sites
+from themis_server.metadata.topology.failure_domains import voters_by_group
+from themis_server.metadata.topology.model import Topology, TopologyView
 
 
 class StandbySite(NamedTuple):

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 
 from themis_server import __version__
 from themis_server.errors import not_ready
-from themis_server.metadata import releases, transitions
-from themis_server.metadata.topology import NodeReport, Topology
+from themis_server.metadata.topology import releases, transitions
+from themis_server.metadata.topology.model import NodeReport, Topology
 
 
 def finalize(topology: Topology) -> Topology:

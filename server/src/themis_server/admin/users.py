@@ -14,7 +14,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.access import AccessEvent
-from themis_server.metadata.access import (
+from themis_server.metadata.catalog.access import (
     CHANGED,
     GRANTS_MAX,
     MODE,
@@ -27,8 +27,8 @@ from themis_server.metadata.access import (
     Mode,
     UserRecord,
 )
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.redaction import redact_text
 from themis_server.security.admin_files import ADMIN
 from themis_server.security.passwords import PasswordHash

@@ -35,7 +35,7 @@ from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
 from themis_server.ids import RequestIds
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.redaction import redact_text

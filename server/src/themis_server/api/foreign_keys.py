@@ -13,8 +13,8 @@ from themis_server.api.codec import check_count
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
-from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import ForeignKeyRecord, Schema, SchemaRecord
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.schemas import ForeignKeyRecord, Schema, SchemaRecord
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage.references import EDGE_ENDPOINTS
 

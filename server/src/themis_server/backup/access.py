@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from themis_server.backup.definitions import Access
 from themis_server.backup.errors import listed
-from themis_server.metadata.access import (
+from themis_server.metadata.catalog.access import (
     CHANGED,
     GRANTS_MAX,
     MODE,
@@ -27,9 +27,9 @@ from themis_server.metadata.access import (
     TokenRecord,
     UserRecord,
 )
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.rights import ALL, Grant
 
 _STRICTNESS: Final = get_args(Mode)

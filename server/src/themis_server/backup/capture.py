@@ -27,8 +27,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.metadata import releases
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology import releases
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.events import ChangeEvent
 from themis_server.storage import values

@@ -32,8 +32,8 @@ from themis_server.gateway.loading import run_loader
 from themis_server.gateway.loading.bulk_loader import BulkLoader
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.indexes.secondary.entries import Index
-from themis_server.metadata.collection import SEQUENCES
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.catalog.collection import SEQUENCES
+from themis_server.metadata.stores.protocol import MetadataStore, Put
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.timeseries.rows import SERIES_MODEL

@@ -9,13 +9,13 @@ import msgspec
 from msgspec import Meta
 from msgspec.structs import replace
 
-from themis_server.metadata.access import AccessRecords, Mode, TokenRecord, UserRecord
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import CollectionRecord, IndexesRecord, NamespaceRecord
-from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.registry import Registry
-from themis_server.metadata.saved_queries import QueryRecord
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.access import AccessRecords, Mode, TokenRecord, UserRecord
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.graphs import GraphRecord
+from themis_server.metadata.catalog.records import CollectionRecord, IndexesRecord, NamespaceRecord
+from themis_server.metadata.catalog.registry import Registry
+from themis_server.metadata.catalog.saved_queries import QueryRecord
+from themis_server.metadata.catalog.schemas import SchemaRecord
 
 R = TypeVar("R", bound=msgspec.Struct)
 

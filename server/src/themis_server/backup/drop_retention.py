@@ -20,8 +20,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, TransactionExtras
+from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.observability.log import get_logger
 from themis_server.polling import poll
 

@@ -13,8 +13,8 @@ from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.definitions import Drop
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.stores.protocol import MetadataStore, Put
 
 ROOT: Final = "/catalog/retained/"
 

@@ -13,7 +13,7 @@ import msgspec
 
 from themis_server.backup.manifest import BackupId, Lineage, ShardPosition
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.stores.protocol import MetadataStore, Put
 from themis_server.observability.log import get_logger
 
 _KEY: Final = "/backups/lineage"

@@ -11,7 +11,7 @@ from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
 from themis_server.backup.publication import conflict
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
 
 
 async def create_missing(gateway: Gateway, plan: Plan, now_ms: int) -> None:

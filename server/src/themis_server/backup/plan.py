@@ -21,8 +21,8 @@ from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
-from themis_server.metadata import releases
-from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
+from themis_server.metadata.catalog.records import FULLTEXT, VECTOR
+from themis_server.metadata.topology import releases
 from themis_server.query.indexing.expressions import inputs_of
 from themis_server.shard.ttl import TTL
 from themis_server.storage.references import EDGE_ENDPOINTS

@@ -20,12 +20,12 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
-from themis_server.metadata.catalog_keys import collection_key, namespace_key, schema_key
-from themis_server.metadata.catalog_records import PendingFence
-from themis_server.metadata.collection import MIGRATIONS, SEQUENCES
-from themis_server.metadata.registry import Registry
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
+from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
+from themis_server.metadata.catalog.keys import collection_key, namespace_key, schema_key
+from themis_server.metadata.catalog.records import PendingFence
+from themis_server.metadata.catalog.registry import Registry
+from themis_server.metadata.stores.protocol import Delete, Put
 
 OPERATIONS_MAX: Final = 120
 """Per transaction, unless one collection needs more."""

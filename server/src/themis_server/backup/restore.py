@@ -26,7 +26,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.record import Job, job_conflict, job_id
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.stores.protocol import MetadataStore
 
 _HEARTBEAT_S: Final = 3.0
 _DONE_BEFORE_MAX: Final = 20

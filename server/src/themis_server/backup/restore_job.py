@@ -30,7 +30,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
-from themis_server.metadata.collection import SEQUENCES
+from themis_server.metadata.catalog.collection import SEQUENCES
 
 KIND: Final = "restore"
 SILENCE_S: Final = 30.0

@@ -20,7 +20,7 @@ from msgspec.structs import replace
 from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.store import FREES_SPACE, Delete, MetadataStore, Put
+from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, MetadataStore, Put
 
 Phase: TypeAlias = Literal["loading", "paused", "publishing", "canceling", "done", "failed", "canceled"]
 

@@ -37,7 +37,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
-from themis_server.metadata.store import Delete, MetadataStore, Put
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.keyring import Keyring

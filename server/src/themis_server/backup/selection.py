@@ -14,7 +14,7 @@ from themis_server.backup.definitions import Access, CollectionDefinition, Defin
 from themis_server.backup.errors import BackupError, listed
 from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.repository import Repository
-from themis_server.metadata.collection import SEQUENCES
+from themis_server.metadata.catalog.collection import SEQUENCES
 
 
 class Selection(NamedTuple):

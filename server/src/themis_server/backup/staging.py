@@ -27,11 +27,11 @@ from themis_server.errors import not_ready
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, MetadataStore, Put, Value
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
+from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put, Value
 from themis_server.security.rights import SYSTEM
 
 _ROOT: Final = "/restores/"

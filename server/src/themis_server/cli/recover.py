@@ -14,7 +14,7 @@ from themis_server.cli.sources import load_config
 from themis_server.config import ConfigError, Encryption
 
 if TYPE_CHECKING:
-    from themis_server.metadata.recovery import GroupPlan, Plan
+    from themis_server.metadata.recovery.quorum_loss import GroupPlan, Plan
 
 __all__ = ["apply", "plan", "survey"]
 
@@ -35,7 +35,7 @@ _CONFIRM: Final = "--yes-data-may-be-lost"
 
 def survey(arguments: argparse.Namespace) -> int:
     """Print the state of a stopped node's data directory as JSON."""
-    from themis_server.metadata import recovery as decisions
+    from themis_server.metadata.recovery import quorum_loss as decisions
     from themis_server.node.recovery import quorum_loss as recovery
 
     try:
@@ -47,7 +47,7 @@ def survey(arguments: argparse.Namespace) -> int:
 
 def plan(arguments: argparse.Namespace) -> int:
     """Compute and print a recovery plan from the surveys; save it with --out."""
-    from themis_server.metadata import recovery as decisions
+    from themis_server.metadata.recovery import quorum_loss as decisions
 
     try:
         surveys = [decisions.decode(_read_file(file), decisions.Survey, str(file)) for file in arguments.surveys]
@@ -64,7 +64,7 @@ def plan(arguments: argparse.Namespace) -> int:
 
 def apply(arguments: argparse.Namespace) -> int:
     """Apply a plan to a stopped node's data directory; without the confirmation flag, only print it."""
-    from themis_server.metadata import recovery as decisions
+    from themis_server.metadata.recovery import quorum_loss as decisions
     from themis_server.node.recovery import quorum_loss as recovery
 
     try:
@@ -81,7 +81,7 @@ def apply(arguments: argparse.Namespace) -> int:
 
 def _encryption(arguments: argparse.Namespace) -> Encryption:
     """Return the key of the flag, or else that of the node's settings. Raises `RecoveryRefused`."""
-    from themis_server.metadata.recovery import RecoveryRefused
+    from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
     from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
     try:
@@ -137,7 +137,7 @@ def _names(lists: Iterable[str]) -> frozenset[str]:
 
 
 def _read_file(file: Path) -> bytes:
-    from themis_server.metadata.recovery import RecoveryRefused
+    from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
 
     try:
         return file.read_bytes()
@@ -146,7 +146,7 @@ def _read_file(file: Path) -> bytes:
 
 
 def _write_new_file(file: Path, content: bytes) -> None:
-    from themis_server.metadata.recovery import RecoveryRefused
+    from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
 
     try:
         with file.open("xb") as stream:

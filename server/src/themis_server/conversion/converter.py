@@ -18,11 +18,11 @@ from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.maintenance.min_version import MinVersion
-from themis_server.metadata import change_logs, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection, stored_ids
-from themis_server.metadata.catalog_keys import collection_key, indexes_key, schema_key
-from themis_server.metadata.catalog_records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, stored_ids
+from themis_server.metadata.catalog.keys import collection_key, indexes_key, schema_key
+from themis_server.metadata.catalog.records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
+from themis_server.metadata.ddl import change_logs, indexes
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.change_log import ORIGIN
 from themis_server.timeseries.rows import SERIES_MODEL

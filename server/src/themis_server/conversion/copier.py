@@ -20,8 +20,8 @@ from themis_server.gateway.loading.bulk_loader import BulkLoader
 from themis_server.gateway.loading.entity_runs import from_pages
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import Namespace
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import Namespace
 from themis_server.storage import values
 from themis_server.timeseries.rows import SERIES_MODEL
 

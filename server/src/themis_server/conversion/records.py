@@ -15,11 +15,11 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
-from themis_server.metadata import exclusions
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog
-from themis_server.metadata.catalog_keys import namespace_key
-from themis_server.metadata.catalog_records import Conversion, Namespace
-from themis_server.metadata.store import Delete, MetadataStore, Put
+from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog.keys import namespace_key
+from themis_server.metadata.catalog.records import Conversion, Namespace
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put
 
 _PROGRESS: Final = "/conversions/"
 

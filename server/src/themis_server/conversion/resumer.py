@@ -12,8 +12,8 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.catalog_records import Conversion
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.records import Conversion
 
 _PARALLEL_MAX: Final = 4
 _POLL_S: Final = 0.2

@@ -29,7 +29,7 @@ from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, is_conflict
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
 from themis_server.gateway.writes.path import Applied, WriteOptions
-from themis_server.metadata import catalog
+from themis_server.metadata.catalog import catalog
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import Changes

@@ -36,7 +36,7 @@ from themis_server.gateway.series import executor
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.snapshots.manager import Lease
 from themis_server.indexes.secondary.routes import RoutedMatches
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.commit.constraints import Child, Constraints, Requirements
 from themis_server.query.commit.message import Atomicity

@@ -32,7 +32,7 @@ from themis_server.gateway.request.collection_usage import CollectionUsage, trac
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Placement
-from themis_server.metadata.topology import Node
+from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import Level
 

@@ -22,7 +22,7 @@ from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
-from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.query.distributed.searches import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal

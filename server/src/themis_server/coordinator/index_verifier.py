@@ -16,7 +16,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import Node
+from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.read_guard import Consistency, Level

@@ -43,7 +43,7 @@ from themis_server.coordinator.time_slice import SliceExpired, TimeSlice
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.reads.read_session import BarrierRequired, ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup
-from themis_server.metadata.schema_calls import InlineCostError
+from themis_server.metadata.catalog.schema_calls import InlineCostError
 from themis_server.observability.log import get_logger
 from themis_server.query.commit.retries import Conflict, NotAtomic, RestartError
 from themis_server.query.cost.choices import LastChoices

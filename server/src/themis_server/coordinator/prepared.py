@@ -19,7 +19,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import ReadSession, query_collection
 from themis_server.gateway.resolution.resolver import Resolution
 from themis_server.gateway.shards.schemas import is_unsettled
-from themis_server.metadata import catalog
+from themis_server.metadata.catalog import catalog
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.guards import ONE_VARIANT, PlanVariants

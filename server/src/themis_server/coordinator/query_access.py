@@ -9,7 +9,7 @@ import msgspec
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.errors import ThemisServerError, forbidden
 from themis_server.gateway.request.access import AccessControl
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.security.rights import ALL, Principal, Role
 
 

@@ -50,7 +50,7 @@ from themis_server.gateway.request import session
 from themis_server.gateway.request.bindings import is_collection_replaced
 from themis_server.gateway.request.collection_usage import tracking
 from themis_server.ids import RequestIds
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import ReadSession
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Strategy, Target
 from themis_server.shard.read_guard import is_strong

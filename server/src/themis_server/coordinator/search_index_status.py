@@ -18,9 +18,9 @@ from themis_server.indexes.fulltext.analyzers import unstemmed
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.paths import path_name
 from themis_server.indexes.vector.vector_segment import vector_name
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.catalog_records import VECTOR, IndexRecord
-from themis_server.metadata.indexes import indexes_of
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.records import VECTOR, IndexRecord
+from themis_server.metadata.ddl.indexes import indexes_of
 from themis_server.peer.identity import Identity
 
 STATUS: Final = "index.status"

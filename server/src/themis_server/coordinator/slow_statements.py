@@ -17,7 +17,7 @@ from themis_server.coordinator.query_info import TEXT_MAX, QueryInfo
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.parser.normalized_text import normalize
 from themis_server.security.rights import SYSTEM, Principal

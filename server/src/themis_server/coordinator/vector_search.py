@@ -15,7 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, strings_in
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.errors import Number
 from themis_server.query.execution.vector_search import DEFAULT_RECALL
 from themis_server.query.filters.conditions import Condition

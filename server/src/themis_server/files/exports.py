@@ -22,8 +22,8 @@ from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.confidential import describe_error, user_text
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM, Principal

@@ -26,7 +26,7 @@ from themis_server.files.upload import Upload
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.record import Job, counted, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal

@@ -96,7 +96,7 @@ def _is_storable(document: bytes, piece: Piece) -> bool:
 def _schema_step(piece: Piece, encoded: bytes) -> Callable[[Write], Write | None]:
     """Return the function that gives a put its defaults, or returns None if it may not be valid."""
     # These import the query compiler, which takes a worker half a second. Most pieces have no schema.
-    from themis_server.metadata import schema_calls, schemas
+    from themis_server.metadata.catalog import schema_calls, schemas
 
     schema = schemas.decode(encoded, 0)
     schema.is_edge_schema = piece.has_edges

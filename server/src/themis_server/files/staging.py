@@ -25,12 +25,12 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.record import Job
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS, stored_ids
-from themis_server.metadata.catalog_keys import COLLECTIONS, namespace_key
-from themis_server.metadata.catalog_records import CollectionOptions
-from themis_server.metadata.quotas import check_collections
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, stored_ids
+from themis_server.metadata.catalog.keys import COLLECTIONS, namespace_key
+from themis_server.metadata.catalog.quotas import check_collections
+from themis_server.metadata.catalog.records import CollectionOptions
+from themis_server.metadata.ddl import collection_changes
+from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.security.rights import Principal
 
 T = TypeVar("T")

@@ -64,8 +64,8 @@ from themis_server.gateway.transactions.write_set_cache import WriteSetCache
 from themis_server.gateway.writes.path import WritePath
 from themis_server.gateway.writes.retry import Retrier
 from themis_server.jobs.registry import JobRegistry
-from themis_server.metadata.cascades import CascadeRecords
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.ddl.cascades import CascadeRecords
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.read_guard import STRONG, Consistency, Level, is_strong

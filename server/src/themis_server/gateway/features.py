@@ -10,8 +10,8 @@ from enum import Enum
 from typing import Final
 
 from themis_server.errors import not_ready
-from themis_server.metadata import releases
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import Topology
 
 _UPGRADE_S: Final = 60
 """Retry-After during an upgrade: long enough that clients fail instead of waiting."""

@@ -17,8 +17,8 @@ from themis_server.jobs.ownership import Affinity, Membership, Ownership
 from themis_server.jobs.record import TEXT_CHARS_MAX, Job, JobAction, JobState, counted, job_conflict, job_not_found
 from themis_server.jobs.resumer import Resumer
 from themis_server.jobs.table import BATCH_JOBS, JobTable
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.observability.log import get_logger
 
 PROGRESS_EVERY_S: Final = 2.0

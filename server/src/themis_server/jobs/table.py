@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError
 from themis_server.jobs.record import Job
-from themis_server.metadata.store import FREES_SPACE, Compacted, Delete, MetadataStore, Put
+from themis_server.metadata.stores.protocol import FREES_SPACE, Compacted, Delete, MetadataStore, Put
 from themis_server.observability.log import get_logger
 
 ROOT: Final = "/jobs/"

@@ -19,11 +19,12 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.shards import versions as shard_versions
-from themis_server.metadata import change_logs, exclusions, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.collection import SEQUENCES
-from themis_server.metadata.local_cache import LocalCache
+from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
+from themis_server.metadata.catalog.collection import SEQUENCES
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import change_logs, indexes
+from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.statemachine.meta import GROUP

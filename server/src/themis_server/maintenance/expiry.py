@@ -15,7 +15,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.cascades.manager import CascadeError
 from themis_server.gateway.writes.path import WriteOptions
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM
 from themis_server.statemachine.command import Write, WriteOp

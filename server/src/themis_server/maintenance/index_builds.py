@@ -18,10 +18,11 @@ from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.maintenance.new_indexes import NewIndexes
 from themis_server.maintenance.routed_indexes import builder
 from themis_server.maintenance.routed_indexes.targets import handle_of
-from themis_server.metadata import exclusions, indexes, key_index
-from themis_server.metadata.catalog import NO_EXTRAS, Collection
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.foreign_key_changes import check_index_drop
+from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
 from themis_server.shard.index_build import IndexBuilder
 
 _PARALLEL_MAX: Final = 4

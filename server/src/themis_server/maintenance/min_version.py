@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards import versions as shard_versions
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import Topology
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 

@@ -11,9 +11,9 @@ from collections.abc import Callable
 from typing import Final
 
 from themis_server.clock import Clock
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.indexes import indexes_of
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl.indexes import indexes_of
 
 _NEW_FOR_MS: Final = 60_000
 """Enough for the build to begin and get its record. A node that learns of an index later may have been cut off."""

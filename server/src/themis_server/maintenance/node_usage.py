@@ -19,12 +19,12 @@ from themis_server.errors import not_ready
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.routing.router import Router
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.policy import NodeState, Observation
 from themis_server.metadata.rebalance.tenants import Measurement
-from themis_server.metadata.topology import Node
-from themis_server.metadata.transitions import may_hold_voters
+from themis_server.metadata.topology.model import Node
+from themis_server.metadata.topology.transitions import may_hold_voters
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.portability import cpu_limit

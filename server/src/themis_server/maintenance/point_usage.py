@@ -14,7 +14,7 @@ import msgspec
 from themis_server.errors import not_ready
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard import point_sizes

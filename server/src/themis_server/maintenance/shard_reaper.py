@@ -14,9 +14,9 @@ from themis_server.errors import ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata import shard_changes
-from themis_server.metadata.topology import Shard, shard_id
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.topology import shard_changes
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import Shard, shard_id
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity

@@ -18,10 +18,10 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.point_usage import PointScan, PointUsage
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.tenants import Measurement
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import STRONG

@@ -11,7 +11,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.schema_validation import SchemaScanner
 from themis_server.shard.wire import CountResult

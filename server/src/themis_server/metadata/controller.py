@@ -16,13 +16,14 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import placer, transitions
-from themis_server.metadata.nodes import NodesView
+from themis_server.metadata import placer
+from themis_server.metadata.membership.nodes import NodesView
 from themis_server.metadata.placer import Observations, Settings
 from themis_server.metadata.placer.leaders import Transfer
-from themis_server.metadata.store import MetadataStore, Put
-from themis_server.metadata.topology import Topology, TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.stores.protocol import MetadataStore, Put
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import Topology, TopologyView
 from themis_server.observability.log import get_logger
 
 KEY: Final = "/coordinator"

@@ -30,15 +30,15 @@ from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.fencing import Fence
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.placer.leaders import Transfer
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import Node as Entry
-from themis_server.metadata.topology import NodeReport, Topology, TopologyView
-from themis_server.metadata.topology_manager import load_or_create
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import load_or_create
+from themis_server.metadata.topology.model import Node as Entry
+from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
 from themis_server.node.background.catalog_cleanup import clean_catalog
 from themis_server.node.background.maintenance import ShardMaintenance
 from themis_server.node.membership import upgrade_gate

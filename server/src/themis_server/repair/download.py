@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import Node, Topology, group_name
+from themis_server.metadata.topology.model import Node, Topology, group_name
 from themis_server.repair.donor import OPEN, PROBE, READ, Offer, Piece
 from themis_server.replication.snapshot.adoption import StatePosition
 from themis_server.replication.snapshot.builder import CorruptSnapshot

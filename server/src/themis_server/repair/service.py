@@ -24,7 +24,7 @@ from themis_server.cache.entities import EntityCache
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.jobs.resumer import JobInterruptedError
-from themis_server.metadata.topology import Node, Topology, group_name
+from themis_server.metadata.topology.model import Node, Topology, group_name
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.repair.download import Downloader, RepairBlockedError

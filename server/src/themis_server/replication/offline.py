@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from typing import Final
 
 import themis_native
-from themis_server.metadata.recovery import Configuration, ReplicaState
+from themis_server.metadata.recovery.quorum_loss import Configuration, ReplicaState
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.run_tasks import build_load

@@ -18,7 +18,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
-from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange, StagedSchema
+from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange, StagedSchema
 from themis_server.schema.backfill import Backfill
 from themis_server.schema_changes.validation import Tally
 from themis_server.statemachine.command import WriteOp

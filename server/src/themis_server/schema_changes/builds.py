@@ -13,11 +13,11 @@ from msgspec.structs import replace
 from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.routed_indexes.builder import RoutedIndexBuild
 from themis_server.maintenance.routed_indexes.range_scan import Pace
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import begin_removal
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
-from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange, StagedCollection
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import begin_removal
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange, StagedCollection
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.records import ChangeRecords, put_indexes
 from themis_server.schema_changes.validation import KEYS_MAX

@@ -5,9 +5,9 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes, key_index
-from themis_server.metadata.catalog_records import IndexesRecord, IndexRecord
-from themis_server.metadata.foreign_key_changes import new_supporting_index, supporting_index
+from themis_server.metadata.catalog.records import IndexesRecord, IndexRecord
+from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.ddl.foreign_key_changes import new_supporting_index, supporting_index
 from themis_server.schema.backfill import Backfill
 
 

@@ -10,20 +10,21 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch
-from themis_server.metadata import exclusions, indexes, key_index
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import CollectionOptions, IndexesRecord
-from themis_server.metadata.collection import MIGRATIONS, SEQUENCES
-from themis_server.metadata.foreign_key_changes import referring_to, refuse_if_needed, require_referable
-from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.schema_changes import (
+from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
+from themis_server.metadata.catalog.graphs import GraphRecord
+from themis_server.metadata.catalog.records import CollectionOptions, IndexesRecord
+from themis_server.metadata.catalog.schema_changes import (
     SchemaChangeRecord,
     StagedCollection,
     StagedGraph,
     conflict,
     staging_name,
 )
-from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord, require_supported
+from themis_server.metadata.catalog.schemas import ForeignKeyRecord, SchemaRecord, require_supported
+from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located

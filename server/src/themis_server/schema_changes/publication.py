@@ -11,18 +11,18 @@ from msgspec.structs import replace
 from themis_server.backup import drops
 from themis_server.backup.definitions import describe_drop
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import indexes, key_index
-from themis_server.metadata.catalog import Catalog, Collection, begin_removal, stored_ids
-from themis_server.metadata.catalog_keys import COLLECTIONS, collection_key, indexes_key, namespace_key, schema_key
-from themis_server.metadata.catalog_records import PendingFence
-from themis_server.metadata.limits import INLINE_BYTES_MAX, fits_etcd
-from themis_server.metadata.schema_changes import (
+from themis_server.metadata.catalog.catalog import Catalog, Collection, begin_removal, stored_ids
+from themis_server.metadata.catalog.keys import COLLECTIONS, collection_key, indexes_key, namespace_key, schema_key
+from themis_server.metadata.catalog.records import PendingFence
+from themis_server.metadata.catalog.schema_changes import (
     ConstraintViolation,
     SchemaChangeRecord,
     StagedCollection,
     StagedSchema,
 )
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.stores.limits import INLINE_BYTES_MAX, fits_etcd
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.schema_changes.planner import Plan
 
 _LARGE: Final = bytes(INLINE_BYTES_MAX)

@@ -14,12 +14,11 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.record import TEXT_CHARS_MAX, job_id
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS, TransactionExtras, begin_removal, stored_ids
-from themis_server.metadata.catalog_keys import COLLECTIONS, INDEXES, collection_key, namespace_key, schema_key
-from themis_server.metadata.catalog_records import CollectionOptions, CollectionRecord, IndexesRecord, NamespaceOptions
-from themis_server.metadata.quotas import counted_names, quota_error
-from themis_server.metadata.schema_changes import (
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, TransactionExtras, begin_removal, stored_ids
+from themis_server.metadata.catalog.keys import COLLECTIONS, INDEXES, collection_key, namespace_key, schema_key
+from themis_server.metadata.catalog.quotas import counted_names, quota_error
+from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord, IndexesRecord, NamespaceOptions
+from themis_server.metadata.catalog.schema_changes import (
     ConstraintViolation,
     SchemaChange,
     SchemaChangeRecord,
@@ -27,7 +26,8 @@ from themis_server.metadata.schema_changes import (
     State,
     conflict,
 )
-from themis_server.metadata.store import FREES_SPACE, Delete, Put
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, Put
 from themis_server.schema_changes.planner import Plan, Planner
 from themis_server.schema_changes.publication import require_publishable
 from themis_server.schema_changes.request import Request

@@ -7,10 +7,10 @@ from contextlib import contextmanager
 from typing import Any, Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.schema_changes import ConstraintKind, ConstraintViolation
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.graphs import GraphRecord
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.catalog.schema_changes import ConstraintKind, ConstraintViolation
+from themis_server.metadata.catalog.schemas import SchemaRecord
 
 _REFUSALS: Final = (
     ErrorCode.INVALID_BODY,

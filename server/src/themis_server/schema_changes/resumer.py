@@ -10,8 +10,8 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, counted, job_conflict
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.schema_changes import SchemaChange
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.schema_changes import SchemaChange
 from themis_server.schema_changes.records import KIND, ChangeRecords
 from themis_server.schema_changes.steps import ChangeSteps
 

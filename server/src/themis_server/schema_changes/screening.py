@@ -11,8 +11,8 @@ from typing import Final
 import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.metadata import schema_calls
-from themis_server.metadata.schemas import Schema
+from themis_server.metadata.catalog import schema_calls
+from themis_server.metadata.catalog.schemas import Schema
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 

@@ -14,8 +14,8 @@ from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.jobs.execution import POLL_S, Execution
-from themis_server.metadata import indexes
-from themis_server.metadata.schema_changes import ConstraintViolation, SchemaChange
+from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange
+from themis_server.metadata.ddl import indexes
 from themis_server.schema_changes import publication
 from themis_server.schema_changes.backfill import Backfiller
 from themis_server.schema_changes.builds import IndexBuilds

@@ -18,10 +18,10 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, next_numbers
 from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schema_changes import (
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.catalog.schema_changes import (
     ConstraintKind,
     ConstraintViolation,
     SchemaChange,
@@ -29,7 +29,7 @@ from themis_server.metadata.schema_changes import (
     StagedSchema,
     foreign_keys_of,
 )
-from themis_server.metadata.staged_schemas import Row, judge
+from themis_server.metadata.catalog.staged_schemas import Row, judge
 from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.screening import doubtful
 from themis_server.shard.read_guard import STRONG

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.worklist import Worklist

@@ -11,8 +11,8 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary.lookup import is_complete
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.indexes import record_of
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.ddl.indexes import record_of
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.step_sizes import StepSizes

@@ -14,7 +14,7 @@ from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
-from themis_server.metadata.topology import TopologyView, group_name
+from themis_server.metadata.topology.model import TopologyView, group_name
 from themis_server.shard import feed_reads, log_reads, new_points, points
 from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step

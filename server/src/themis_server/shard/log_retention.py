@@ -7,7 +7,7 @@ from typing import Final
 import orjson
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.observability.log import get_logger
 from themis_server.shard.log_reads import StoredLog, watermark
 from themis_server.shard.replica import Replica

@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.shard.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas

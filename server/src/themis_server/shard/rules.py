@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import releases
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import ActivateRules, SetOwnership, encode_command

@@ -16,9 +16,9 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import schema_calls
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.schemas import Schema
+from themis_server.metadata.catalog import schema_calls
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.schemas import Schema
 from themis_server.shard.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas

@@ -21,9 +21,9 @@ import orjson
 
 from themis_server.indexes.secondary.entries import Span, value_of
 from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.indexes import indexes_of
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl.indexes import indexes_of
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.values import calendar
 from themis_server.shard.long_scans import run_scan

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 

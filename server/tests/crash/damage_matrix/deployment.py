@@ -21,7 +21,7 @@ from server.tests.process import SERVER
 from server.tests.uploads import sent
 from themis import ThemisClient, TlsOptions
 from themis_server import __version__
-from themis_server.metadata import releases
+from themis_server.metadata.topology import releases
 from tools import node_keys, ports
 from tools.waiting import wait_for
 

@@ -19,18 +19,18 @@ from server.tests.unit.metadata.store_suite import watched
 from server.tests.unit.metadata.world import node
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import topology as topologies
-from themis_server.metadata import transitions
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.records import CollectionOptions, NamespaceOptions
 from themis_server.metadata.etcd import EtcdSettings, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.high_water_mark import WRITTEN_BACK
-from themis_server.metadata.local_cache import CachingStore, InMemoryCache
-from themis_server.metadata.store import Compacted, Put
-from themis_server.metadata.topology import TopologyView
-from themis_server.metadata.topology_manager import TopologyManager, load_or_create
+from themis_server.metadata.stores.high_water_mark import WRITTEN_BACK
+from themis_server.metadata.stores.local_cache import CachingStore, InMemoryCache
+from themis_server.metadata.stores.protocol import Compacted, Put
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import TopologyManager, load_or_create
+from themis_server.metadata.topology.model import TopologyView
 
 PREFIX = "/themis/test"
 _WAIT_S = 30

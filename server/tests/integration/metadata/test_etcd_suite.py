@@ -11,10 +11,10 @@ import pytest
 from server.tests.etcd import EtcdCluster, Release, running
 from server.tests.unit.inprocess import prefix as urn_prefix
 from server.tests.unit.metadata.store_suite import LEASE_S, StoreSuite, watched
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.etcd import EtcdRewriter, EtcdStore
 from themis_server.metadata.etcd.connection import Member, rpc
-from themis_server.metadata.store import Compacted, Put
+from themis_server.metadata.stores.protocol import Compacted, Put
 
 LARGE = bytes(2 << 20)
 _names = itertools.count(1)

@@ -14,8 +14,8 @@ from themis_server.admin.cluster import ClusterState, MetadataState
 from themis_server.admin.shard_state import ReplicaState
 from themis_server.errors import ErrorCode
 from themis_server.gateway.routing.cluster_health import Leader
-from themis_server.metadata import transitions
-from themis_server.metadata.topology import NodeReport, ReplicaPlacement
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.model import NodeReport, ReplicaPlacement
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.replication.outcome import NotLeader
 

@@ -12,7 +12,7 @@ from themis_server.admin.encryption.cluster import ClusterEncryption
 from themis_server.admin.encryption.rotation import PlaintextNode
 from themis_server.clock import SystemClock
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
+from themis_server.metadata.topology.model import Node, Shard, Topology, TopologyView
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 

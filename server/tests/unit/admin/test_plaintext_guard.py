@@ -9,8 +9,8 @@ from server.tests.unit.inprocess import ME, InProcess, refused
 from themis_server._generated import models
 from themis_server.admin.encryption.admission import PlaintextGuard
 from themis_server.errors import ErrorCode
-from themis_server.metadata.join import JoinRequest
-from themis_server.metadata.topology import Node, Topology, TopologyView
+from themis_server.metadata.membership.join import JoinRequest
+from themis_server.metadata.topology.model import Node, Topology, TopologyView
 
 
 def _request(name: str, *, is_plaintext: bool = True, is_allowed: bool = False) -> JoinRequest:

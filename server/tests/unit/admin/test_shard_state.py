@@ -7,7 +7,7 @@ import msgspec
 from server.tests.unit.clustered import NAMES, RAFT, READER, topology_of_three
 from themis_server.admin.shard_state import StatusByNode, assemble
 from themis_server.gateway.routing.cluster_health import Leader
-from themis_server.metadata.topology import ReplicaPlacement
+from themis_server.metadata.topology.model import ReplicaPlacement
 from themis_server.replication.views import GroupStatus
 
 TOPOLOGY = topology_of_three()

@@ -10,8 +10,8 @@ from themis_server import __version__
 from themis_server.admin.upgrade import finalize, recommendations
 from themis_server.config import Config, load
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import releases
-from themis_server.metadata.topology import NodeReport, Topology, initial
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import NodeReport, Topology, initial
 from themis_server.node.membership.upgrade_gate import RELEASE_MIN, may_finalize
 
 HOLDS = NodeReport("n001", "a", holds_upgrade=True)

@@ -18,8 +18,8 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.stale_scopes import revoke_stale_scopes
 from themis_server.admin.users import Users
 from themis_server.errors import ErrorCode
-from themis_server.metadata.access import TOKEN_WRITES_MAX
-from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.metadata.catalog.access import TOKEN_WRITES_MAX
+from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.security.passwords import PasswordHash, hash_password
 from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Principal, Scope
 

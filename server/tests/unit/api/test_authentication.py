@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from server.tests.unit.inprocess import InProcess
 from themis_server.api.authentication import Authenticator
 from themis_server.api.request import Origin
-from themis_server.metadata.access import TokenRecord, UserRecord
+from themis_server.metadata.catalog.access import TokenRecord, UserRecord
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.security.tokens import API_TOKEN_PREFIX, id_of_hash, new_secret, token_hash
 

@@ -22,7 +22,7 @@ from themis_server.api.handlers.cluster import ClusterHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.observability.instruments import Instruments
 from themis_server.peer.errors import PeerUnreachable
 

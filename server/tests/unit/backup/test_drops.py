@@ -30,7 +30,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.series.writer import PointWriter
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.observability.instruments import Instruments
 
 pytestmark = pytest.mark.medium

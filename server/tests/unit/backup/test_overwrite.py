@@ -13,7 +13,7 @@ from themis_server.backup.repository import open_repository
 from themis_server.backup.restore import Restorer
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 
 BACKED_UP = {"grown": 5, "lowered": 7, "deleted": 2**53 - 2}
 ALONE = [Selection("app/orders"), Selection("app/orders", "copy"), Selection("app/_sequences")]

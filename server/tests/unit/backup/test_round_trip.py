@@ -33,8 +33,8 @@ from themis_server.backup.stream import Content
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.shard import changefeed
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import values

@@ -20,10 +20,10 @@ from themis_server.backup.definitions import Definitions
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_keys import namespace_key
-from themis_server.metadata.catalog_records import Quota
-from themis_server.metadata.store import Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.keys import namespace_key
+from themis_server.metadata.catalog.records import Quota
+from themis_server.metadata.stores.protocol import Put
 from themis_server.security.rights import CLUSTER_ADMIN, SYSTEM, UNSCOPED, Grant, Scope
 
 APP = Selection(namespace="app")

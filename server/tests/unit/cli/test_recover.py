@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from server.tests.unit.metadata.test_recovery import ALL, config, copy, survey, topology
+from server.tests.unit.metadata.recovery.test_quorum_loss import ALL, config, copy, survey, topology
 from themis_server.cli import main
-from themis_server.metadata.recovery import encode
+from themis_server.metadata.recovery.quorum_loss import encode
 
 
 @pytest.fixture

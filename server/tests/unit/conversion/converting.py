@@ -13,9 +13,9 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.maintenance.min_version import MinVersion
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.timeseries.json_input import parse_points
 
 PEOPLE = {f"p{n}": {"email": f"{n}@example.com"} for n in range(12)}

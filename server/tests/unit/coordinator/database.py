@@ -28,9 +28,9 @@ from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.observability.instruments import Instruments
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.watch import WriteWatch

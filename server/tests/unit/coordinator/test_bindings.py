@@ -11,8 +11,8 @@ from server.tests.unit.inprocess import refused
 from themis_server.coordinator import committer
 from themis_server.coordinator.data_service import QueryDataService
 from themis_server.errors import ErrorCode
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import collection_changes
 from themis_server.worker.messages import Gather
 from themis_server.worker.write_messages import CommitRequest
 

@@ -19,8 +19,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.gateway.request.access import AccessEvent
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
-from themis_server.metadata.access import UserRecord
-from themis_server.metadata.catalog_records import Quota
+from themis_server.metadata.catalog.access import UserRecord
+from themis_server.metadata.catalog.records import Quota
 from themis_server.security.rights import NOBODY, Grant, Principal
 from themis_server.shard.read_guard import Consistency, Level
 

@@ -7,9 +7,9 @@ from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.gateway.transactions.test_global_indexes import build
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.indexing.test_expressions import defined
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 
 
 async def create(db, field, where, **options):

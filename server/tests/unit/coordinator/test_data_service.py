@@ -13,7 +13,7 @@ from server.tests.unit.coordinator.database import ServedState, data_service
 from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.store import Collection, CommitResult, WriteOutcome, WriteStatus
 from themis_server.storage import values

@@ -12,7 +12,7 @@ from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.request import session
-from themis_server.metadata.access import UserRecord
+from themis_server.metadata.catalog.access import UserRecord
 from themis_server.security.rights import Grant, Principal
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]

@@ -19,8 +19,8 @@ from themis_server.backup.repository import open_repository
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.transactions.records import identity_of
-from themis_server.metadata.catalog import NAMESPACES, NO_EXTRAS
-from themis_server.metadata.store import Put
+from themis_server.metadata.catalog.catalog import NAMESPACES, NO_EXTRAS
+from themis_server.metadata.stores.protocol import Put
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.worker.pool import WorkerPool

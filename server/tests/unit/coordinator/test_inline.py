@@ -24,9 +24,9 @@ from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.request import session
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.shards.local_state import LocalState
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.inline_checks import QUADRATIC, UNBOUNDED
 from themis_server.shard.index_build import IndexBuilder

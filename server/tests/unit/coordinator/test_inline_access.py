@@ -8,7 +8,7 @@ import pytest
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.inline_commit import InlineCommitter, NeedsWorker
-from themis_server.metadata.access import UserRecord
+from themis_server.metadata.catalog.access import UserRecord
 from themis_server.security.rights import Grant, Principal
 
 

@@ -7,9 +7,9 @@ import pytest
 from server.tests.unit.coordinator.test_inline import _Node, node
 from server.tests.unit.inprocess import prefix, uuid
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.query import planning
 from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.plan_templates import PlanTemplate

@@ -18,8 +18,8 @@ from themis_server.config import Config
 from themis_server.coordinator.atomic_requests import with_snapshot_default
 from themis_server.coordinator.statements import StatementCache
 from themis_server.gateway.reads.read_session import ReadSession
-from themis_server.metadata.access import UserRecord
-from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.metadata.catalog.access import UserRecord
+from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard import snapshot_views
 

@@ -31,11 +31,12 @@ from themis_server.gateway.request.collection_usage import CollectionUsage, trac
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.resolution.resolver import Resolver
 from themis_server.gateway.transactions.tokens import decode_reads
-from themis_server.metadata import access, collection_changes, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, collection_key, namespace_key
-from themis_server.metadata.catalog_records import ConversionHistory, IndexRecord, Quota
-from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog import access
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, collection_key, namespace_key
+from themis_server.metadata.catalog.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.catalog.records import ConversionHistory, IndexRecord, Quota
+from themis_server.metadata.ddl import collection_changes, indexes
+from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.instruments import Instruments
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.writes.placeholders import PREFIXES

@@ -10,7 +10,7 @@ from server.tests.unit.coordinator.database import Database
 from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
 from server.tests.unit.inprocess import uuid
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.observability.metrics import value_of
 from themis_server.security.rights import NOBODY
 from themis_server.shard.read_guard import Consistency, Level

@@ -9,8 +9,8 @@ from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.gateway.transactions.test_global_indexes import build
 from server.tests.unit.inprocess import SHARDS
 from server.tests.unit.query.respelling import INDEXES, OWNERS, SHAPES, reads_max, spellings, things
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import indexes
 
 
 @pytest.mark.slow

@@ -11,8 +11,8 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import ResultCache
 from themis_server.gateway.request.provenance import Provenance
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import collection_changes
 from themis_server.worker.messages import Rows
 
 _ASKED = QueryRequest(

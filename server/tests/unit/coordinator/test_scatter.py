@@ -19,9 +19,9 @@ from server.tests.unit.query.helpers import run_query
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request import session
 from themis_server.gateway.shards import scatter
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.shard import probe_reader
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.worker.snapshot import Snapshot

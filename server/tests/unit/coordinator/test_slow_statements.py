@@ -12,7 +12,7 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator import slow_statements
 from themis_server.coordinator.query_info import QueryInfo
 from themis_server.coordinator.slow_statements import STATEMENTS_MAX, SlowStatements, merge_visible
-from themis_server.metadata.access import UserRecord
+from themis_server.metadata.catalog.access import UserRecord
 from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.parser.normalized_text import normalize
 from themis_server.security.rights import NOBODY, Grant, Principal

@@ -24,11 +24,11 @@ from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.writes import retry
 from themis_server.indexes.secondary.range_reads import Measure
-from themis_server.metadata import indexes
-from themis_server.metadata.access import UserRecord
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.catalog.access import UserRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.query.commit.reads import READS_MAX, StatementReads
 from themis_server.query.store import Store
 from themis_server.query.transactions import overlay

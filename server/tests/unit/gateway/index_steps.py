@@ -4,7 +4,7 @@ import asyncio
 
 from themis_server.errors import ThemisServerError
 from themis_server.maintenance.routed_indexes import builder
-from themis_server.metadata.catalog_records import CopyState, Uniqueness
+from themis_server.metadata.catalog.records import CopyState, Uniqueness
 
 
 async def unpaced():

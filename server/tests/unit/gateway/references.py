@@ -16,10 +16,10 @@ from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions.operations import TransactionItem
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.foreign_key_changes import plan_schema
-from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
-from themis_server.metadata.schemas import ForeignKeyRecord, SchemaRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.catalog.schemas import ForeignKeyRecord, SchemaRecord
+from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.cascades import OnDelete
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes

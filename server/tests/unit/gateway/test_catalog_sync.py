@@ -15,9 +15,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import CollectionOptions, IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import CollectionOptions, IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

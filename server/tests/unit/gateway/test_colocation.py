@@ -19,9 +19,9 @@ from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.verify.scan import Scan
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.ttl import TtlSweeper
 from themis_server.storage import keys

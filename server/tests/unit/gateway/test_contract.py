@@ -48,8 +48,8 @@ from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.retry import is_rejection
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.collection_ids import IdAllocator
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.collection_ids import IdAllocator
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.update_operators import parse_changes

@@ -13,7 +13,7 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.features import is_enabled, require
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
 

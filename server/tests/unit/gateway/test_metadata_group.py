@@ -11,7 +11,7 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.metadata.topology import KEY
+from themis_server.metadata.topology.model import KEY
 from themis_server.statemachine.command import WriteOp
 
 

@@ -34,9 +34,9 @@ from themis_server.files.spool import Spool
 from themis_server.files.staging import ImportJobs
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.observability.instruments import Instruments
 from themis_server.repair.job import MeteredThrottle, RepairJobs
 from themis_server.security.encrypted_files import EncryptedReader, EncryptedWriter

@@ -28,12 +28,12 @@ from themis_server.errors import ErrorCode
 from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
 from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import stored_ids
-from themis_server.metadata.fencing import Fence
+from themis_server.metadata.catalog.catalog import stored_ids
+from themis_server.metadata.ddl import indexes
 from themis_server.metadata.rebalance import job as rebalances
-from themis_server.metadata.topology import shard_id
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import shard_id
 from themis_server.storage.placement import slot_of
 
 USERS = {f"u{n}": {"v": n} for n in range(16)}

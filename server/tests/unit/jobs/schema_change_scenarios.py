@@ -5,10 +5,10 @@ from server.tests.unit.gateway.transactions import test_unique
 from server.tests.unit.inprocess import refused
 from server.tests.unit.jobs.scenarios import USERS, Scenario
 from themis_server.errors import ErrorCode
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, NamespaceOptions, Uniqueness
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, NamespaceOptions, Uniqueness
+from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.schema_changes.records import ChangeRecords
 from themis_server.schema_changes.request import Request, WantedCollection
 from themis_server.schema_changes.resumer import SchemaChangeResumer

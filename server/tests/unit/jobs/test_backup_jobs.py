@@ -15,8 +15,8 @@ from server.tests.unit.jobs.world import simulate
 from themis_server.backup.errors import StorageUnavailableError
 from themis_server.backup.folder import FolderStorage
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import collection_changes
 from themis_server.node.monitors.job_metrics import watch_jobs
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of

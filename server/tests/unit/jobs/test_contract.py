@@ -12,8 +12,8 @@ from server.tests.unit.jobs.schema_change_scenarios import SCHEMA_CHANGE_SCENARI
 from server.tests.unit.jobs.world import simulate
 from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import collection_changes
 from themis_server.statemachine.command import Commit, Mutate, decode_entry, encode_entry
 from tools.matrices import sample
 

@@ -13,8 +13,8 @@ from server.tests.unit.jobs.world import simulate
 from server.tests.unit.maintenance.test_constraint_recovery import marked, started
 from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import indexes
 from themis_server.metadata.rebalance import job as rebalances
 from themis_server.statemachine.command import WriteOp
 

@@ -17,9 +17,9 @@ from themis_server.backup.restore import Restorer
 from themis_server.config import Backup
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.maintenance.routed_indexes import range_scan
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.schemas import SchemaRecord
 from tools.matrices import sample
 
 

@@ -22,9 +22,9 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery, ConstraintReport, mark_recovered
 from themis_server.maintenance.routed_indexes import builder, targets
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.local_cache import InMemoryCache
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.stores.local_cache import InMemoryCache
 from themis_server.statemachine.command import Write
 
 

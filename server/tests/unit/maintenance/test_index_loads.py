@@ -31,9 +31,9 @@ from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.gateway.transactions.unique.claims import VALUES_MAX
 from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.maintenance.routed_indexes import changes, load_tasks, loader, targets
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import Duplicate, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import Duplicate, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.storage import keys

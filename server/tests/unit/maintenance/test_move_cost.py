@@ -19,8 +19,8 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import StepSize
-from themis_server.metadata import moves
-from themis_server.metadata.topology import Pace
+from themis_server.metadata.topology import moves
+from themis_server.metadata.topology.model import Pace
 from themis_server.statemachine import idempotency, move_manifest, move_rows, rules
 from themis_server.statemachine.command import BackfillIndex, SetIndexes, WriteOp, encode_command
 from themis_server.statemachine.move_commands import Tally

@@ -16,8 +16,8 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import Ingest, Interrupted, RunSize, StepSize
 from themis_server.maintenance.moves.workers import MoveWorkers
-from themis_server.metadata import moves
-from themis_server.metadata.topology import Pace
+from themis_server.metadata.topology import moves
+from themis_server.metadata.topology.model import Pace
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine import move_rows, rules
 from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes, encode_command

@@ -14,7 +14,7 @@ from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.maintenance.constraint_recovery import mark_recovered
-from themis_server.metadata.local_cache import InMemoryCache
+from themis_server.metadata.stores.local_cache import InMemoryCache
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ import asyncio
 from server.tests.memory_engine import MemoryEngine
 from themis_server.clock import ManualClock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.leases import LeaseSweeper
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.stores.leases import LeaseSweeper
 from themis_server.statemachine import meta, version
 from themis_server.statemachine.command import Result, encode_entry
 from themis_server.storage.engine import Overlay

@@ -13,13 +13,13 @@ from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import World, node
 from themis_server.config import Cluster
-from themis_server.metadata import moves, shard_changes
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance import policy, scheduler
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.policy import NodeState, Observation, Settings, Timers
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges
-from themis_server.metadata.topology import Node, Shard
+from themis_server.metadata.topology import moves, shard_changes
+from themis_server.metadata.topology.model import Node, Shard
 from themis_server.storage.placement import PlacementKey, slot_key
 
 GIB = 1 << 30

@@ -15,7 +15,7 @@ from typing import Protocol
 import pytest
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.store import (
+from themis_server.metadata.stores.protocol import (
     Compacted,
     Delete,
     LeaseLost,

@@ -12,16 +12,16 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.group import LaggingGroup, Member, lapse
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import topology as topologies
-from themis_server.metadata import transitions
 from themis_server.metadata.controller import KEY, PlacementController
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.leases import LeaseSweeper
-from themis_server.metadata.nodes import NodesView
+from themis_server.metadata.membership.nodes import NodesView
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
-from themis_server.metadata.topology import NODES, NodeReport, TopologyView
-from themis_server.metadata.topology_manager import TopologyManager, load_or_create
+from themis_server.metadata.stores.leases import LeaseSweeper
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import TopologyManager, load_or_create
+from themis_server.metadata.topology.model import NODES, NodeReport, TopologyView
 from themis_server.statemachine.meta import GROUP
 
 LEASE_S = 3.0

@@ -10,10 +10,10 @@ from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import World, node
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import shard_changes, transitions
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.cluster_state import voters_of
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology.model import Topology
 from tools.matrices import seeds
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from themis_server.metadata import topology as topologies
-from themis_server.metadata import transitions
-from themis_server.metadata.assignments import report_epoch
 from themis_server.metadata.placer import Observations, Plan, Settings, plan
 from themis_server.metadata.placer.cluster_state import voters_of
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.assignments import report_epoch
+from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Topology
 from themis_server.statemachine.meta import GROUP
 
 

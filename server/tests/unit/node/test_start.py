@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from themis_server.config import Config
 from themis_server.config.cluster_sections import MetadataKind
 from themis_server.errors import ErrorCode, StartRefusedError, ThemisServerError
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.store import Value
+from themis_server.metadata.stores.protocol import Value
+from themis_server.metadata.topology import model as topologies
 from themis_server.node import lifecycle
 from themis_server.node.metadata.external_store import check_store_kind
 from themis_server.node.recovery.writeback import write_back

@@ -9,7 +9,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from themis_server.indexes.secondary.entries import expression_field
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.query.indexing.expressions import inputs_of
 
 AWKWARD = (

@@ -5,9 +5,9 @@ from contextlib import closing
 import pytest
 from msgspec.structs import replace
 
-from server.tests.unit.metadata.test_recovery import ALL, by_name, config, copy, survey, topology
+from server.tests.unit.metadata.recovery.test_quorum_loss import ALL, by_name, config, copy, survey, topology
 from server.tests.unit.replication.test_held_entries import LATER, LOADED, WRITTEN, Node
-from themis_server.metadata.recovery import make_plan
+from themis_server.metadata.recovery.quorum_loss import make_plan
 from themis_server.replication import offline
 from themis_server.storage.binding import PLAINTEXT
 from themis_server.storage.databases import dry_run, open_databases

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.metadata.schemas import Schema, SchemaRecord
+from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.schema.defaults import TooLarge
 from themis_server.statemachine import patch
 

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.metadata.schemas import Schema, SchemaRecord
+from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.schema.sql_types import KEYWORD, SQL_TYPES, TEMPORAL, cast_attributes, cast_operand
 from themis_server.schema.subschemas import InvalidSchema
 

@@ -10,7 +10,7 @@ import pytest
 from server.tests.unit.inprocess import SHARDS, InProcess, prefix
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
 from themis_server.shard.catalog_sync import CatalogSync
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import CollectionDescriptor, encode_descriptor

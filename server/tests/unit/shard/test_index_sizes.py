@@ -14,9 +14,9 @@ from themis_server.clock import ManualClock
 from themis_server.indexes import segments
 from themis_server.indexes.fulltext.inverted_index import TextFormat
 from themis_server.indexes.vector.vector_segment import VectorFormat
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.shard import index_sizes
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.index_sizes import IndexPart, IndexSizes

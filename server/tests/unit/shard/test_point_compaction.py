@@ -10,7 +10,7 @@ from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import SeriesInput
-from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.shard import point_compaction
 from themis_server.shard.point_compaction import PointCompactor
 from themis_server.storage import keys

@@ -8,7 +8,7 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.clock import ManualClock
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
-from themis_server.metadata.catalog_records import CollectionOptions
+from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.observability.instruments import Instruments
 from themis_server.shard import point_sizes
 from themis_server.shard.point_compaction import PointCompactor

@@ -14,9 +14,9 @@ from prometheus_client import Counter
 from server.tests.unit.inprocess import InProcess, prefix
 from server.tests.unit.inprocess_cluster import put
 from themis_server.maintenance.expiry import ExpiryWriter
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.shard import ttl
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes

@@ -20,7 +20,7 @@ from themis_server.admin.audit.reading import Filter, Verdict, search, verify
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.audit.records import LOGS, LogName, Record
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 

@@ -12,9 +12,9 @@ from typing import Final
 
 from themis_server._generated import models
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.join import JoinRequest
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.membership.join import JoinRequest
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology.model import Node, TopologyView
 
 _EXCEPTIONS: Final = "/encryption/plaintext/"
 

@@ -17,7 +17,7 @@ from themis_server._generated import models
 from themis_server.admin.encryption.status import cluster_status
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 

@@ -13,11 +13,11 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.node_usage import SAMPLES, NodeUsage
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.rebalance import policy
 from themis_server.metadata.rebalance.job import Job
 from themis_server.metadata.rebalance.policy import Decision, Observation, Settings, Timers
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.observability.log import get_logger
 from themis_server.polling import poll, stop_after
 

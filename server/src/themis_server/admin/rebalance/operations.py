@@ -12,15 +12,15 @@ from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.clock import Clock
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.shard_usage import UsageMeter
-from themis_server.metadata import shard_changes, transitions
 from themis_server.metadata.rebalance import dedication, policy, scheduler
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.dedication import require_shared
 from themis_server.metadata.rebalance.job import Job, Kind, Measure
 from themis_server.metadata.rebalance.planner import Transfer
 from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
-from themis_server.metadata.shard_changes import refused, require_shard
-from themis_server.metadata.topology import Shard, Topology, shard_id
+from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology.model import Shard, Topology, shard_id
+from themis_server.metadata.topology.shard_changes import refused, require_shard
 
 
 class Options(NamedTuple):

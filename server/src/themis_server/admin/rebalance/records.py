@@ -8,9 +8,9 @@ from typing import Final
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.job import Job
-from themis_server.metadata.store import Compacted, MetadataStore
-from themis_server.metadata.topology import Topology
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.stores.protocol import Compacted, MetadataStore
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import Topology
 from themis_server.observability.log import get_logger
 
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)

@@ -13,7 +13,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata.rebalance import scheduler
 from themis_server.metadata.rebalance.job import Job, Step
-from themis_server.metadata.topology import Move
+from themis_server.metadata.topology.model import Move
 
 _ASK_TIMEOUT_S: Final = 2.0
 _MS_PER_S: Final = 1000

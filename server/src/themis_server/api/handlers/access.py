@@ -19,7 +19,7 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.access import TokenRecord, UserRecord
+from themis_server.metadata.catalog.access import TokenRecord, UserRecord
 from themis_server.security.rights import ALL, Grant, QueryScope, Role, Scope
 
 T = TypeVar("T")

@@ -35,7 +35,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.resumer import JobFailedError
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.security.keyring import Keyring
 
 _DISCONNECTED: Final = "its client has disconnected, so the backup is incomplete; take it again"

@@ -26,8 +26,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.reads.scan import Page
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
-from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
-from themis_server.metadata.catalog_records import (
+from themis_server.metadata.catalog.catalog import Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog.records import (
     CollectionOptions,
     CollectionRecord,
     Namespace,

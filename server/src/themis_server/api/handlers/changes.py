@@ -28,7 +28,7 @@ from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.reads.read_session import query_collection
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
 

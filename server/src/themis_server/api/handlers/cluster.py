@@ -21,7 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
 from themis_server.ids import machine_of
-from themis_server.metadata.topology import ReplicaPlacement, Topology, shard_id
+from themis_server.metadata.topology.model import ReplicaPlacement, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 
 T = TypeVar("T")

@@ -22,9 +22,9 @@ from themis_server.gateway.series.downsampling import window_size_of
 from themis_server.maintenance.downsampling import rules
 from themis_server.maintenance.downsampling.progress import Progress, load_progress
 from themis_server.maintenance.downsampling.resumer import job_of
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import DownsamplingRule
-from themis_server.metadata.store import MetadataStore
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import DownsamplingRule
+from themis_server.metadata.stores.protocol import MetadataStore
 
 _encode: Final = msgspec.json.Encoder().encode
 _to_create: Final = msgspec.json.Decoder(models.DownsamplingRuleToCreate)

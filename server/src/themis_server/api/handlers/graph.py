@@ -20,7 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.ddl.graphs import GraphChanges, find_graph
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.graphs import EdgeDefinition, Graph, GraphRecord
+from themis_server.metadata.catalog.graphs import EdgeDefinition, Graph, GraphRecord
 from themis_server.storage import exact_json
 
 _NAMESPACE: Final = "default"

@@ -23,7 +23,7 @@ from themis_server.indexes.secondary.entries import (
     parse_field,
     parse_path,
 )
-from themis_server.metadata.catalog_records import PERSISTENT, IndexRecord
+from themis_server.metadata.catalog.records import PERSISTENT, IndexRecord
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import field_text, inputs_of, parse_expression, parse_syntax, paths_in

@@ -36,10 +36,10 @@ from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field, parse_path
 from themis_server.maintenance.index_builds import IndexBuildResumer
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog_records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
-from themis_server.metadata.foreign_key_changes import check_index_drop
+from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
+from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
 from themis_server.security.rights import Principal
 from themis_server.shard.ttl import TTL
 

@@ -17,7 +17,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.request.access import AccessControl
-from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.metadata.catalog.records import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)
 _CREATE: Final = re.compile(r'CREATE\s+DATABASE\s+(?:"([^"]*)"|(\w+))', re.IGNORECASE)

@@ -17,7 +17,7 @@ from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.piece_runs import read_request
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
-from themis_server.metadata.schema_changes import conflict
+from themis_server.metadata.catalog.schema_changes import conflict
 
 _request: Final = msgspec.json.Decoder(LoadRequest)
 

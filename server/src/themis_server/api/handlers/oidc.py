@@ -17,7 +17,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.access import AccessRecords
+from themis_server.metadata.catalog.access import AccessRecords
 
 _encode: Final = msgspec.json.Encoder().encode
 _login: Final = msgspec.json.Decoder(models.OidcLogin)

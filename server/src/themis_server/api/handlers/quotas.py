@@ -16,11 +16,11 @@ from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_keys import namespace_key
-from themis_server.metadata.catalog_records import Quota
-from themis_server.metadata.quotas import counted_names
-from themis_server.metadata.store import Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.keys import namespace_key
+from themis_server.metadata.catalog.quotas import counted_names
+from themis_server.metadata.catalog.records import Quota
+from themis_server.metadata.stores.protocol import Put
 from themis_server.security.rights import ALL
 
 _UNLIMITED: Final = Quota()

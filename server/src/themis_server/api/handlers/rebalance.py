@@ -24,8 +24,8 @@ from themis_server.maintenance.verify.verifier import ShardVerifier, checksum
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.job import Job
 from themis_server.metadata.rebalance.tenants import slots_within
-from themis_server.metadata.shard_changes import refused
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
+from themis_server.metadata.topology.shard_changes import refused
 from themis_server.storage.hash_ranges import HashRanges
 
 T = TypeVar("T")

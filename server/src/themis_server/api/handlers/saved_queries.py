@@ -17,9 +17,9 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder, within_namespace
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.registry import Entry
-from themis_server.metadata.saved_queries import QueryRecord
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.registry import Entry
+from themis_server.metadata.catalog.saved_queries import QueryRecord
+from themis_server.metadata.stores.protocol import Delete, Put
 
 _QUERIES_MAX: Final = 1000
 _VIEW: Final = "table"

@@ -20,7 +20,7 @@ from themis_server.coordinator.saved_queries import Result, SavedQueryRunner
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.access import AccessEvent
-from themis_server.metadata.saved_queries import QueryRecord
+from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.security.rights import QueryScope
 
 _PREFIX: Final = "@"

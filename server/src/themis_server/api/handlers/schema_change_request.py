@@ -22,9 +22,9 @@ from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.schema_changes import ConstraintKind
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.catalog.schema_changes import ConstraintKind
+from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
 from themis_server.security.rights import Principal
 

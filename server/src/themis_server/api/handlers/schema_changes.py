@@ -17,8 +17,8 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog import TransactionExtras
-from themis_server.metadata.schema_changes import SchemaChange
+from themis_server.metadata.catalog.catalog import TransactionExtras
+from themis_server.metadata.catalog.schema_changes import SchemaChange
 from themis_server.schema_changes.records import ChangeRecords, Recorder
 from themis_server.schema_changes.request import Request
 

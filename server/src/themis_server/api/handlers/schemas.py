@@ -24,9 +24,10 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
-from themis_server.metadata import indexes, key_index, schema_calls, schemas
-from themis_server.metadata.foreign_key_changes import plan_schema
-from themis_server.metadata.schemas import Schema, SchemaRecord
+from themis_server.metadata.catalog import schema_calls, schemas
+from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
+from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema

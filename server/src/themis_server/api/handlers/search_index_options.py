@@ -10,7 +10,7 @@ from themis_server._generated import models
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.fulltext.analyzers import TEXT_ANALYZERS
 from themis_server.indexes.secondary.entries import parse_path
-from themis_server.metadata.catalog_records import FULLTEXT, VECTOR
+from themis_server.metadata.catalog.records import FULLTEXT, VECTOR
 
 _ANALYZER: Final = "text_en"
 

@@ -20,8 +20,8 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.cluster_health import ClusterHealth
-from themis_server.metadata import packed_tokens
-from themis_server.metadata.topology import Node, Shard, Topology, TopologyView
+from themis_server.metadata.topology import packed_tokens
+from themis_server.metadata.topology.model import Node, Shard, Topology, TopologyView
 from themis_server.observability.instruments import Instruments
 
 FEATURES = (

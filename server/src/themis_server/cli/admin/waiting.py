@@ -141,7 +141,10 @@ def metadata_voters(client: Client) -> int:
 
 def until_metadata_voters(client: Client, options: argparse.Namespace, count: int) -> None:
     """Wait until the metadata has `count` voters again, unless a node's new rack makes fewer the safer choice."""
-    from themis_server.metadata.failure_domains import Domain, FailureDomains  # slow to import, and only needed here
+    from themis_server.metadata.topology.failure_domains import (  # slow to import, and only needed here
+        Domain,
+        FailureDomains,
+    )
 
     def pending() -> str:
         if (voters := metadata_voters(client)) >= count:

@@ -10,7 +10,7 @@ from themis_server.coordinator.query_info import QueryInfo
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.transactions.records import Records
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 
 DetachedState: TypeAlias = Literal["waiting", "running", "succeeded", "failed", "stopped", "unreachable", "lost"]
 _FINGERPRINT: Final = bytes(16)

@@ -21,7 +21,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.metadata.collection import SEQUENCES
+from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.query.update_operators import parse_changes
 from themis_server.security.rights import SYSTEM
 

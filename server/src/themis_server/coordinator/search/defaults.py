@@ -8,8 +8,8 @@ from typing import Any, Final
 
 from themis_server.coordinator.search.request import FIELDS_MAX, Search, TextField
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import FULLTEXT, IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import FULLTEXT, IndexRecord
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 
 _ANALYZER: Final = "text_en"

@@ -21,12 +21,12 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import digest
 from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, TransactionExtras
-from themis_server.metadata.catalog_keys import namespace_key
-from themis_server.metadata.foreign_key_changes import check_collection_drop
-from themis_server.metadata.limits import batches
-from themis_server.metadata.registry import marker_key
-from themis_server.metadata.store import Delete, MetadataStore, Put, Value
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog.keys import namespace_key
+from themis_server.metadata.catalog.registry import marker_key
+from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
 _RETRIES_MAX = 4

@@ -18,9 +18,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.shards.index_progress import SearchStatus
-from themis_server.metadata import collection_changes, indexes
-from themis_server.metadata.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
-from themis_server.metadata.catalog_records import CollectionRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
+from themis_server.metadata.catalog.records import CollectionRecord
+from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.polling import poll
 from themis_server.security.rights import Principal
 from themis_server.storage import values
@@ -34,7 +34,7 @@ _POLL_INTERVAL_S: Final = 0.05
 class CollectionChanges:
     """Truncates and renames collections. Event loop only.
 
-    Both call `extras` with the collection as it will be, and raise as `metadata.collection_changes` does.
+    Both call `extras` with the collection as it will be, and raise as `metadata.ddl.collection_changes` does.
     """
 
     def __init__(

@@ -13,12 +13,12 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.ddl.catalog import within_namespace
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus, ReferenceValidator
-from themis_server.metadata.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras
-from themis_server.metadata.catalog_records import CollectionOptions
-from themis_server.metadata.foreign_key_changes import plan_graph
-from themis_server.metadata.graphs import Graph, GraphRecord
-from themis_server.metadata.indexes import added_by
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog.graphs import Graph, GraphRecord
+from themis_server.metadata.catalog.records import CollectionOptions
+from themis_server.metadata.ddl.foreign_key_changes import plan_graph
+from themis_server.metadata.ddl.indexes import added_by
+from themis_server.metadata.stores.protocol import Delete, Put
 
 _EDGE_MODEL: Final = "graph"
 _VERTEX_MODEL: Final = "document"

@@ -13,8 +13,8 @@ from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import document_after, validate_patch, validate_put
 from themis_server.gateway.pacer import Pacer
-from themis_server.metadata import schema_calls
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog import schema_calls
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.pages import Pair

@@ -26,7 +26,7 @@ from themis_server.gateway.documents.edge_endpoints import with_all_ends_normali
 from themis_server.gateway.documents.sequence_defaults import TakeNumbers, no_sequences
 from themis_server.gateway.documents.validation import UNVALIDATED, Validation
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.backfill import Backfill
 from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
 from themis_server.statemachine.record_pools import KeyOrigin, Pool

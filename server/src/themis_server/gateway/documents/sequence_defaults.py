@@ -15,10 +15,10 @@ from msgspec.structs import replace
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.pacer import Pacer
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import CollectionOptions
-from themis_server.metadata.collection import SEQUENCES
-from themis_server.metadata.schemas import Schema
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.collection import SEQUENCES
+from themis_server.metadata.catalog.records import CollectionOptions
+from themis_server.metadata.catalog.schemas import Schema
 from themis_server.schema.generated import with_values
 from themis_server.storage.writes import Write, WriteOp
 

@@ -10,9 +10,9 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import schema_calls
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.schemas import PRIMARY_KEY, PreparedDocument, PreparedPatch, Schema
+from themis_server.metadata.catalog import schema_calls
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.schemas import PRIMARY_KEY, PreparedDocument, PreparedPatch, Schema
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.validator import Violation
 from themis_server.statemachine import patch

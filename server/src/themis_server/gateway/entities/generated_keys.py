@@ -13,7 +13,7 @@ import orjson
 from themis_server.gateway.documents.commands import CommandBuilder, digest
 from themis_server.gateway.request.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.transactions.records import Records
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.generated import generate_value, sequence_of, with_values
 from themis_server.storage.placement import slot_of
 

@@ -11,7 +11,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
 from themis_server.gateway.pacer import Pacer
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.wire import FeedCursor, FeedItem
 from themis_server.storage import values
 

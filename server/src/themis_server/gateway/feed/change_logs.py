@@ -14,9 +14,9 @@ from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.shards import versions as shard_versions
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata import change_logs
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import ChangeLog
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import ChangeLog
+from themis_server.metadata.ddl import change_logs
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import FeedCursor, FeedGap, FeedPart, FeedResult, LogRange
 from themis_server.statemachine import change_log

@@ -26,8 +26,8 @@ from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.foreign_keys.write_order import in_stages
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.foreign_keys import ForeignKeys
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.statemachine.change_log import from_image, sequence_of
 
 _PAGE_MIN: Final = 64

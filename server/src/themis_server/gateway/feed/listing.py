@@ -17,7 +17,7 @@ from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.resolution.resolver import CollectionHandle
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.storage import values
 
 _LISTINGS_MAX: Final = 16

@@ -19,7 +19,7 @@ from typing import Annotated, Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.wire import FeedCursor
 from themis_server.statemachine.change_log import OFFSET_BYTES
 

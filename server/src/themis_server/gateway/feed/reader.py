@@ -42,8 +42,8 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.topology.model import shard_id
 from themis_server.query.commit.writing_store import Changes
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.read_guard import STRONG

@@ -18,7 +18,7 @@ from themis_server.gateway.loading.bulk_loader import BulkLoader
 from themis_server.gateway.loading.entity_runs import Entity, ShardRun, Source, write_runs
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.indexes.secondary.entries import Index
-from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.observability.log import get_logger
 from themis_server.shard.ingestion.stager import file_errors
 from themis_server.statemachine.command import SetIndexes

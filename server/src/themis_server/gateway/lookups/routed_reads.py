@@ -16,7 +16,7 @@ from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.store import Collection
 
 

@@ -6,5 +6,5 @@ growth       how many bytes writes add
 definitions  the bytes of saved queries, schemas and graphs
 meter        measures what namespaces use in the whole cluster
 
-The catalog enforces the quota of collections (`metadata.quotas`).
+The catalog enforces the quota of collections (`metadata.catalog.quotas`).
 """

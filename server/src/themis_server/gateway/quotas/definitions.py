@@ -8,11 +8,11 @@ from typing import Final, TypeAlias
 import msgspec
 from cachetools import LRUCache
 
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.catalog_keys import schema_key
-from themis_server.metadata.graphs import GraphRecord
-from themis_server.metadata.saved_queries import QueryRecord
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.graphs import GraphRecord
+from themis_server.metadata.catalog.keys import schema_key
+from themis_server.metadata.catalog.saved_queries import QueryRecord
+from themis_server.metadata.catalog.schemas import SchemaRecord
 
 Definition: TypeAlias = QueryRecord | SchemaRecord | GraphRecord
 

@@ -14,7 +14,7 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.entries import ENTRIES_MAX, Index, parse_field
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.shard.index_sizes import ENTRY_OVERHEAD_BYTES, size_in_segments, size_of_entries, size_of_segment_row
 from themis_server.shard.read_guard import STRONG

@@ -20,10 +20,10 @@ from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import CopyState, Uniqueness
-from themis_server.metadata.indexes import NewIndex
-from themis_server.metadata.topology import Node
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.records import CopyState, Uniqueness
+from themis_server.metadata.ddl.indexes import NewIndex
+from themis_server.metadata.topology.model import Node
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.index_sizes import IndexPart, IndexSizes

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 
 from themis_server.clock import Clock
 from themis_server.gateway.request.access import AccessControl
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.catalog_records import NamespaceId
-from themis_server.metadata.quotas import quota_error
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.quotas import quota_error
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.security.rights import ALL, Principal
 
 

@@ -21,10 +21,10 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.quotas.definitions import Definition, size_of_definition
 from themis_server.gateway.quotas.growth import GrowthEstimator, OwnedWrite, gross_growth
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.indexes import NewIndex
-from themis_server.metadata.quotas import quota_error
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.quotas import quota_error
+from themis_server.metadata.ddl.indexes import NewIndex
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.statemachine.command import PointRow, Write
 
 _FRESH_S: Final = 1.0

@@ -31,9 +31,9 @@ from themis_server.gateway.shards.local_state import LocalState, intact_shards
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.shards.scatter import Scatter, ScatterRead
 from themis_server.indexes.secondary.entries import Span
-from themis_server.metadata import catalog
-from themis_server.metadata.shard_map import ShardMap
-from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.metadata.catalog import catalog
+from themis_server.metadata.topology.model import shard_id as shard_name
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
 from themis_server.shard.node_guard import NodeGuard, generation

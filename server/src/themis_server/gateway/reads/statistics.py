@@ -22,7 +22,7 @@ from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.entries import IndexRanges
 from themis_server.indexes.secondary.lookup import has_complete, shard_keys
-from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection

@@ -15,7 +15,7 @@ from themis_server.admission.fair_share import Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, forbidden, namespace_not_found
 from themis_server.gateway.catalog_sync import CatalogSync
-from themis_server.metadata.catalog_records import NamespaceId
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.security.rights import ALL, Principal, Role
 
 _EVERYTHING: Final = frozenset([ALL])

@@ -19,7 +19,7 @@ from functools import lru_cache
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 

@@ -21,7 +21,7 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.routing.trace import untraced
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 
 _LEASE_S: Final = 3.0
 _RENEW_S: Final = 1.0

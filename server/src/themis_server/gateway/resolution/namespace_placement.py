@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Literal, TypeAlias
 
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.storage.placement import slot_key
 
 PlacementMode: TypeAlias = Literal["hashed", "colocated"]

@@ -15,8 +15,8 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.ddl import collection_changes
 from themis_server.storage.placement import slot_of
 
 

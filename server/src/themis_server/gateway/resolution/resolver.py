@@ -25,9 +25,9 @@ from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.gateway.request.bindings import Bindings, collection_replaced
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
-from themis_server.metadata import schema_changes
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.foreign_keys import ForeignKeys
+from themis_server.metadata.catalog import schema_changes
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.security.rights import ALL, Principal, Role
 from themis_server.shard.read_guard import Level, is_strong
 

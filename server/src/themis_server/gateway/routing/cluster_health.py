@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple, TypeAlias
 
-from themis_server.metadata.assignments import group_is_settled, is_settled
-from themis_server.metadata.topology import NodeReport, Shard, Topology, TopologyView
+from themis_server.metadata.topology.assignments import group_is_settled, is_settled
+from themis_server.metadata.topology.model import NodeReport, Shard, Topology, TopologyView
 from themis_server.statemachine.meta import GROUP
 
 Health: TypeAlias = Literal["healthy", "degraded", "down"]

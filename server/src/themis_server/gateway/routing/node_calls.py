@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.topology import Node
+from themis_server.metadata.topology.model import Node
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 

@@ -8,9 +8,9 @@ from typing import Final, NamedTuple
 
 from themis_server.admission.controller import JobKind, JobPacer
 from themis_server.errors import snapshot_lost
-from themis_server.metadata.shard_map import ShardMap
-from themis_server.metadata.topology import Node, Topology, TopologyView
-from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.metadata.topology.model import Node, Topology, TopologyView
+from themis_server.metadata.topology.model import shard_id as shard_name
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.host import ShardHost
 from themis_server.shard.local import LocalHost

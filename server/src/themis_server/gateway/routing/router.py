@@ -10,7 +10,7 @@ from typing import Final
 
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.storage.placement import PlacementKey, PlacementText, placement_hashes, slot_key
 
 _SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from themis_server.errors import collection_not_found
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import PointsPart
 from themis_server.storage.keys import UUID_BYTES

@@ -17,7 +17,7 @@ from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.selection import SeriesSelector, Tags
 from themis_server.gateway.series.source import PointSource
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.timeseries.memory import MemoryExceeded
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.rows import SERIES_MODEL

@@ -13,7 +13,7 @@ from themis_server.errors import collection_not_found
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.read_guard import Consistency
 from themis_server.shard.wire import PointsPart, PointsResult
 from themis_server.storage.placement import placement_key

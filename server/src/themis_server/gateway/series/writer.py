@@ -21,7 +21,7 @@ from themis_server.gateway.request.bindings import batch_bindings
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text
 from themis_server.timeseries.columns import by_kind, kind_of

@@ -6,8 +6,8 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 
 from themis_server.derived.search_indexes import BuildStatus
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.shard.read_guard import STRONG
 
 SearchStatus = Callable[[int, Sequence[IndexRecord]], Awaitable[Mapping[int, BuildStatus]]]

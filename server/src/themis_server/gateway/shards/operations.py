@@ -33,7 +33,7 @@ from themis_server.gateway.shards.job_results import (
     served_by,
     write_result,
 )
-from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.shard.errors import Rejected
 from themis_server.shard.host import ShardHost
 from themis_server.shard.local import StoredPage, read_page

@@ -24,7 +24,7 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.scatter.probes import UNUSABLE, IndexProbe, Matches, ShardProbe, ValueProbe, merge_matches
 from themis_server.shard.leadership import is_confirmed
 from themis_server.shard.read_guard import ROLES, Consistency, Level, is_strong

@@ -17,8 +17,8 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.documents.validation import revision_of
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.schemas import Schema
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.schema_validation import FIRST_MAX

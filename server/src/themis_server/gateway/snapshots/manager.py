@@ -14,8 +14,8 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.rounds import Round, notify
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.metadata.shard_map import ShardMap
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.errors import Rejected
 from themis_server.shard.read_guard import Consistency, Level
 from themis_server.shard.snapshot_views import VIEW_IDLE_S

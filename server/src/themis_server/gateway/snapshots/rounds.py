@@ -27,7 +27,7 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.replica_selection import Routing
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
 from themis_server.shard.read_guard import SnapshotRef
 from themis_server.shard.snapshot_wire import (

@@ -9,9 +9,9 @@ import msgspec
 
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.shard_map import ShardMap
-from themis_server.metadata.topology import Topology
-from themis_server.metadata.topology import shard_id as shard_name
+from themis_server.metadata.topology.model import Topology
+from themis_server.metadata.topology.model import shard_id as shard_name
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.snapshot_wire import CapturedShard
 from themis_server.shard.wire import PointsPart, PointsResult

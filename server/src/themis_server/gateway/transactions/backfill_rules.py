@@ -14,11 +14,11 @@ import orjson
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.gateway.transactions.unique.claims import IndexClaims
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.collection import SEQUENCES
-from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schema_changes import StagedSchema
-from themis_server.metadata.staged_schemas import Finding
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.collection import SEQUENCES
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.schema_changes import StagedSchema
+from themis_server.metadata.catalog.staged_schemas import Finding
 from themis_server.storage import values
 
 Read: TypeAlias = Callable[[Sequence[bytes]], Awaitable[list[bytes | None]]]

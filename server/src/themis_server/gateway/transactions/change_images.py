@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.statemachine import change_log
 from themis_server.statemachine.change_log import LogEntry, to_image
 from themis_server.statemachine.command import Outcome, Write

@@ -24,7 +24,7 @@ from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, parse
 from themis_server.gateway.writes.retry import Retrier
 from themis_server.indexes.secondary.routes import holder_of
-from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference, Reference
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.query.commit.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
 from themis_server.query.indexing.constraint_values import constraint_fields
 from themis_server.schema.cascades import OnDelete

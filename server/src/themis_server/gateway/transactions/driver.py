@@ -14,7 +14,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
 from themis_server.statemachine.command import TransactionCommand
 
 T = TypeVar("T")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.transaction import Transaction
-from themis_server.metadata.catalog import Catalog, Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
 
 
 class DroppedIndexConstraint:

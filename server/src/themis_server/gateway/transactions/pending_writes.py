@@ -29,7 +29,7 @@ from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import Retry, Transaction, too_large
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.commit.pending import OpenTransaction, PendingCollection
 from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.placeholders import unassigned_revision

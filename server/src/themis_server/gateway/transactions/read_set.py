@@ -13,8 +13,8 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import Action, QualifiedName, Resolver
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.shard_map import ShardMap
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.commit.reads import READS_MAX, CollectionReads, StatementReads
 from themis_server.statemachine.read_checks import ANY_VERSION, ReadChecks
 from themis_server.storage.placement import PlacementKey, entity_placement, entity_placements, placement_key, slot_of

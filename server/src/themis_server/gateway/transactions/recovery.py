@@ -10,7 +10,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import abort_orphan, recover
 from themis_server.gateway.transactions.driver import Driver
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import ExpireTransactions

@@ -21,7 +21,7 @@ from themis_server.gateway.transactions.foreign_keys.children import ChildLink
 from themis_server.gateway.transactions.foreign_keys.committed_children import CommittedChildren
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import ItemFailure, Transaction, too_large
-from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Reference
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values

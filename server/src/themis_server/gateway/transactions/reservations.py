@@ -22,7 +22,7 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.writes.retry import Retrier
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.commit.reads import StatementReads
 from themis_server.statemachine.command import (
     Prepare,

@@ -13,11 +13,11 @@ from themis_server.gateway.documents.commands import PRESENT
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Retry, RowChange, Transaction
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.foreign_keys import ForeignKey, InvalidReference
-from themis_server.metadata.schema_changes import StagedSchema
-from themis_server.metadata.schemas import PRIMARY_KEY
-from themis_server.metadata.staged_schemas import Finding, Row, judge
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidReference
+from themis_server.metadata.catalog.schema_changes import StagedSchema
+from themis_server.metadata.catalog.schemas import PRIMARY_KEY
+from themis_server.metadata.catalog.staged_schemas import Finding, Row, judge
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 

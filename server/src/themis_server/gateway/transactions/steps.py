@@ -14,8 +14,8 @@ from themis_server.gateway.documents.validation import document_after, may_compl
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 from themis_server.storage import values
 

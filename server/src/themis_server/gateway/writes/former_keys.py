@@ -13,7 +13,7 @@ from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.gateway.documents.commands import digest, key_in_collection
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.retry import Retrier
-from themis_server.metadata.catalog import Collection
+from themis_server.metadata.catalog.catalog import Collection
 from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
 from themis_server.storage.placement import PlacementKey, placement_key
 

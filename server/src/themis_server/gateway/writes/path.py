@@ -25,8 +25,8 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.retry import Retrier, is_rejection
 from themis_server.gateway.writes.waves import Wave, WriteColumns, into_waves
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.schema_calls import BATCH_MIN, prepare_batch
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.schema_calls import BATCH_MIN, prepare_batch
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,

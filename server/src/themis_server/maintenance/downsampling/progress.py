@@ -10,9 +10,9 @@ from typing import Final
 import msgspec
 
 from themis_server.gateway.series.changes import ShardPosition
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, MetadataStore
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, MetadataStore
 from themis_server.timeseries.ranges import Ranges
 
 _ROOT: Final = "/downsampling/"

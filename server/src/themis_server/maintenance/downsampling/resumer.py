@@ -10,8 +10,8 @@ from themis_server.jobs.record import Job, job_id
 from themis_server.jobs.resumer import JobCanceledError, Resumer
 from themis_server.maintenance.downsampling.progress import remove_obsolete
 from themis_server.maintenance.downsampling.run import RuleRun, RunServices
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import DownsamplingRule
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import DownsamplingRule
 
 _KIND: Final = "downsampling"
 

@@ -12,10 +12,10 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.downsampling import window_size_of
 from themis_server.gateway.series.executor import SeriesRequest
-from themis_server.metadata.catalog import Catalog, Collection, TransactionExtras
-from themis_server.metadata.catalog_keys import collection_key
-from themis_server.metadata.catalog_records import CollectionOptions, DownsamplingRule
-from themis_server.metadata.store import FREES_SPACE, Put
+from themis_server.metadata.catalog.catalog import Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog.keys import collection_key
+from themis_server.metadata.catalog.records import CollectionOptions, DownsamplingRule
+from themis_server.metadata.stores.protocol import FREES_SPACE, Put
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.grids import Calendar, InvalidWindow, Step, nominal_length, window_end
 from themis_server.timeseries.rows import DAY_NS, SERIES_MODEL

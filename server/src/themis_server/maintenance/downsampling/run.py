@@ -29,9 +29,9 @@ from themis_server.jobs.record import TEXT_CHARS_MAX
 from themis_server.jobs.resumer import JobFailedError, JobInterruptedError
 from themis_server.maintenance.downsampling import rules
 from themis_server.maintenance.downsampling.progress import Progress, load_progress, progress_key
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import DownsamplingRule
-from themis_server.metadata.store import MetadataStore, Put
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import DownsamplingRule
+from themis_server.metadata.stores.protocol import MetadataStore, Put
 from themis_server.security.rights import SYSTEM
 from themis_server.timeseries.grids import InvalidWindow, Step, window_end, window_start
 from themis_server.timeseries.ranges import Ranges, covering

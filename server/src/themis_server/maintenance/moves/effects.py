@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any, NamedTuple, TypeAlias, TypeVar
 
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.move_commands import MoveCommand
 from themis_server.storage.pages import PagedReader

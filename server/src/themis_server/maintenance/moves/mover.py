@@ -36,8 +36,8 @@ from themis_server.maintenance.moves.effects import (
 from themis_server.maintenance.moves.index_costs import IndexCosts
 from themis_server.maintenance.moves.range_scan import RangeScan, end_of_collection
 from themis_server.maintenance.moves.tasks import Export, Segment, Tombstones
-from themis_server.metadata import moves
-from themis_server.metadata.topology import Move, Topology, shard_id
+from themis_server.metadata.topology import moves
+from themis_server.metadata.topology.model import Move, Topology, shard_id
 from themis_server.statemachine import collection_stats, move_manifest, move_rows, rules
 from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.machine import load_state

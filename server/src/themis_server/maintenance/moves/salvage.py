@@ -15,9 +15,9 @@ from themis_server.gateway.loading.bulk_loader import BulkLoader
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.maintenance.moves.range_scan import RangeScan
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.topology import Move
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.topology.model import Move
 from themis_server.statemachine import move_rows
 from themis_server.statemachine.points import DELETED
 from themis_server.storage import keys, values

@@ -30,7 +30,7 @@ from themis_server.maintenance.moves.effects import (
     StepSize,
 )
 from themis_server.maintenance.moves.workers import MoveWorkers
-from themis_server.metadata.topology import Move, Pace, Topology, shard_id
+from themis_server.metadata.topology.model import Move, Pace, Topology, shard_id
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.read_guard import is_state_intact
@@ -58,7 +58,7 @@ _log = get_logger(__name__)
 _warnings = _log.limited(burst=3, interval_s=60.0)
 
 ChangeFunction = Callable[[Callable[[Topology], Topology]], Awaitable[Topology]]
-"""Applies a transition to the stored topology (see `metadata.topology_manager`)."""
+"""Applies a transition to the stored topology (see `metadata.topology.manager`)."""
 
 
 class MoveProgress(NamedTuple):

@@ -30,9 +30,9 @@ from themis_server.maintenance.routed_indexes.load_tasks import EVERYTHING, Gap
 from themis_server.maintenance.routed_indexes.loader import EntryLoader
 from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
 from themis_server.maintenance.routed_indexes.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.pages import Pair

@@ -8,7 +8,7 @@ import msgspec
 
 from themis_server.maintenance.routed_indexes.changes import Baseline
 from themis_server.maintenance.routed_indexes.load_tasks import Gap
-from themis_server.metadata.catalog_records import Duplicate
+from themis_server.metadata.catalog.records import Duplicate
 
 _LOAD_SHARE: Final = 0.8
 _PROGRESS_MAX: Final = 0.9999

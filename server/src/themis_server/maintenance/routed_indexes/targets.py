@@ -22,9 +22,9 @@ from themis_server.gateway.transactions.unique.claims import IndexClaims, Value,
 from themis_server.indexes.secondary.routes import CURSOR_UUID, Holder, holder_of
 from themis_server.maintenance.routed_indexes.cursor import Cursor, Load
 from themis_server.maintenance.routed_indexes.load_tasks import Extracted, extract_claims, extract_copies
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.catalog_records import BuildFailure, CopyState, Duplicate, IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.records import BuildFailure, CopyState, Duplicate, IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.query.indexing.copies import CopyExtractor, source_of
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import Write, WriteOp

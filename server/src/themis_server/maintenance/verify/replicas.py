@@ -22,9 +22,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_re
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.maintenance.verify.scan import Finding, Scan, ScanReport
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import shard_id
-from themis_server.metadata.transitions import node_not_found
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import shard_id
+from themis_server.metadata.topology.transitions import node_not_found
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.read_guard import is_state_intact

@@ -17,9 +17,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_re
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.maintenance.verify.replicas import OPEN, SCAN, Capture, Opened, ReplicaScans
 from themis_server.maintenance.verify.scan import ScanReport
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.shard_changes import require_shard
-from themis_server.metadata.topology import Shard, Topology
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import Shard, Topology
+from themis_server.metadata.topology.shard_changes import require_shard
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 
 PROBLEMS_MAX: Final = 100

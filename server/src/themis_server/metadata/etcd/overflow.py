@@ -14,8 +14,8 @@ from typing import Any, Final
 
 from themis_server.metadata.etcd.connection import EtcdConnection
 from themis_server.metadata.etcd.requests import Keyspace
-from themis_server.metadata.limits import INLINE_BYTES_MAX, REQUEST_BYTES_MAX, batches, request_bytes
-from themis_server.metadata.store import Compacted, Delete, Put
+from themis_server.metadata.stores.limits import INLINE_BYTES_MAX, REQUEST_BYTES_MAX, batches, request_bytes
+from themis_server.metadata.stores.protocol import Compacted, Delete, Put
 
 _ROOT: Final = "/overflow/"
 _POINTER: Final = b"\xff\x00themis-overflow:"

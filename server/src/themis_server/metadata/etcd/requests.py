@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, Final, TypeVar
 
 from themis_server.metadata.etcd.connection import rpc
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.stores.protocol import Delete, Put
 
 T = TypeVar("T")
 

@@ -1,4 +1,4 @@
-"""Rewrites the contents of a restored etcd before the nodes accept it again (see `metadata.writeback`).
+"""Rewrites the contents of a restored etcd before the nodes accept it again (see `metadata.recovery.writeback`).
 
 None of these operations sets `#last-change`, so nodes keep rejecting the outdated store. The caller prepares everything
 first and finishes with one change that sets it.
@@ -14,8 +14,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.etcd.connection import EtcdConnection, EtcdSettings
 from themis_server.metadata.etcd.overflow import OverflowValues
 from themis_server.metadata.etcd.requests import Keyspace
-from themis_server.metadata.limits import batches
-from themis_server.metadata.store import Delete, Put
+from themis_server.metadata.stores.limits import batches
+from themis_server.metadata.stores.protocol import Delete, Put
 
 _CONCURRENCY: Final = 8
 _SCRATCH: Final = "/write-back"

@@ -1,9 +1,9 @@
 """The `MetadataStore` implementation on etcd.
 
 Keys are prefixed with the cluster name, as in `/themis/{cluster}/topology`. Every read and every transaction requires
-that etcd has reached this node's high-water mark (see `metadata.high_water_mark`). An etcd restored from an old backup
-therefore rejects, within the transaction, every change from a node that knew the newer state, regardless of the state
-of that node's watch.
+that etcd has reached this node's high-water mark (see `metadata.stores.high_water_mark`). An etcd restored from
+an old backup therefore rejects, within the transaction, every change from a node that knew the newer state, regardless
+of the state of that node's watch.
 """
 
 from __future__ import annotations
@@ -27,8 +27,7 @@ from themis_server.metadata.etcd.connection import (
 )
 from themis_server.metadata.etcd.overflow import OverflowValues
 from themis_server.metadata.etcd.requests import COMPARISON_FAILED, Keyspace
-from themis_server.metadata.fencing import OLDER, outdated
-from themis_server.metadata.high_water_mark import (
+from themis_server.metadata.stores.high_water_mark import (
     LAST_CHANGE,
     MARKERS,
     WRITTEN_BACK,
@@ -37,8 +36,9 @@ from themis_server.metadata.high_water_mark import (
     load_mark,
     save_mark,
 )
-from themis_server.metadata.local_cache import InMemoryCache, LocalCache
-from themis_server.metadata.store import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
+from themis_server.metadata.stores.local_cache import InMemoryCache, LocalCache
+from themis_server.metadata.stores.protocol import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
+from themis_server.metadata.topology.fencing import OLDER, outdated
 from themis_server.observability.log import get_logger
 from themis_server.storage.engine import DiskFull
 

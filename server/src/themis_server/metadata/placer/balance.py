@@ -6,9 +6,9 @@ terminates, and a new node costs no more moves than the replicas it ends up with
 
 from __future__ import annotations
 
-from themis_server.metadata.failure_domains import Domain
 from themis_server.metadata.placer.draft import Draft, with_replica_moved
-from themis_server.metadata.topology import Shard
+from themis_server.metadata.topology.failure_domains import Domain
+from themis_server.metadata.topology.model import Shard
 
 
 def balance(draft: Draft) -> None:

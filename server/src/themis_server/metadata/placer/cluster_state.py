@@ -9,9 +9,9 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.ids import machine_of
-from themis_server.metadata.failure_domains import Crowding, FailureDomains
-from themis_server.metadata.topology import Node, NodeReport, ReplicaPlacement, Shard, Topology
-from themis_server.metadata.transitions import may_hold_voters
+from themis_server.metadata.topology.failure_domains import Crowding, FailureDomains
+from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.metadata.topology.transitions import may_hold_voters
 
 _STUCK_S = 30.0
 

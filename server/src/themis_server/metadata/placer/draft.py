@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from themis_server.metadata import transitions
 from themis_server.metadata.placer.cluster_state import ClusterState, voters_of
-from themis_server.metadata.topology import ReplicaPlacement, Shard, Topology
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.model import ReplicaPlacement, Shard, Topology
 
 
 class Draft:

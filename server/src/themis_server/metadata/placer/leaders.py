@@ -9,7 +9,7 @@ from collections import Counter, deque
 from typing import Final, NamedTuple
 
 from themis_server.metadata.placer.cluster_state import ClusterState
-from themis_server.metadata.topology import NodeReport, Shard
+from themis_server.metadata.topology.model import NodeReport, Shard
 
 _CHAIN_FROM: Final = 1.05
 """The multiple of the mean from which a node is worth several transfers."""

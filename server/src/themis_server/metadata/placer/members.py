@@ -7,7 +7,7 @@ from typing import Final
 from themis_server.metadata.placer.cluster_state import ClusterState, voters_of
 from themis_server.metadata.placer.draft import Draft
 from themis_server.metadata.placer.primary import primary_voters
-from themis_server.metadata.topology import ReplicaPlacement
+from themis_server.metadata.topology.model import ReplicaPlacement
 from themis_server.statemachine.meta import GROUP
 
 _FAULT_TOLERANT_VOTERS: Final = 3

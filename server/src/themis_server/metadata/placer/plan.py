@@ -11,7 +11,7 @@ from themis_server.metadata.placer.draft import Draft
 from themis_server.metadata.placer.leaders import Transfer, plan_transfers
 from themis_server.metadata.placer.members import plan_members
 from themis_server.metadata.placer.primary import move_to_primary
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 
 
 class Plan(NamedTuple):

@@ -9,9 +9,9 @@ from collections.abc import Collection
 
 from themis_server.metadata.placer.cluster_state import ClusterState
 from themis_server.metadata.placer.draft import Draft
-from themis_server.metadata.sites import holds_all_shards
-from themis_server.metadata.topology import ReplicaPlacement
-from themis_server.metadata.transitions import may_hold_voters
+from themis_server.metadata.topology.model import ReplicaPlacement
+from themis_server.metadata.topology.sites import holds_all_shards
+from themis_server.metadata.topology.transitions import may_hold_voters
 
 
 def move_to_primary(draft: Draft) -> None:

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from themis_server.metadata.placer.cluster_state import voters_of
 from themis_server.metadata.placer.draft import Draft, with_replica_moved
-from themis_server.metadata.sites import holds_all_shards
-from themis_server.metadata.topology import ReplicaPlacement, Shard
+from themis_server.metadata.topology.model import ReplicaPlacement, Shard
+from themis_server.metadata.topology.sites import holds_all_shards
 
 
 def cancel(draft: Draft) -> None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from functools import partial
 
-from themis_server.metadata import shard_changes, transitions
 from themis_server.metadata.rebalance.planner import Transfer
 from themis_server.metadata.rebalance.tenants import slot_ranges
-from themis_server.metadata.shard_changes import dedicate, refused, require_shard
-from themis_server.metadata.topology import Topology, shard_id
+from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology.model import Topology, shard_id
+from themis_server.metadata.topology.shard_changes import dedicate, refused, require_shard
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import slot_key
 

@@ -15,7 +15,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import exclusions
+from themis_server.metadata.catalog import exclusions
 from themis_server.storage.hash_ranges import Ranges
 
 KEY: Final = "/rebalance"

@@ -13,11 +13,11 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from themis_server.ids import machine_of
-from themis_server.metadata import shard_changes, transitions
 from themis_server.metadata.rebalance.job import Job, Measure
 from themis_server.metadata.rebalance.planner import Transfer, Usage
 from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
-from themis_server.metadata.topology import Topology, shard_id
+from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology.model import Topology, shard_id
 
 QUIET_S: Final = 10.0
 """How long to wait for more nodes to join."""

@@ -9,9 +9,9 @@ from typing import Final, TypeAlias
 from msgspec.structs import replace
 
 from themis_server.errors import ThemisServerError
-from themis_server.metadata import moves, shard_changes, transitions
 from themis_server.metadata.rebalance.job import Job, Step
-from themis_server.metadata.topology import Pace, Shard, Topology, shard_id
+from themis_server.metadata.topology import moves, shard_changes, transitions
+from themis_server.metadata.topology.model import Pace, Shard, Topology, shard_id
 from themis_server.storage.hash_ranges import HashRanges
 
 PARALLEL_MAX: Final = 8

@@ -13,7 +13,7 @@ from themis_server._generated.placement import TokenTable
 from themis_server.metadata.rebalance import planner
 from themis_server.metadata.rebalance.job import Job, Kind, Step
 from themis_server.metadata.rebalance.planner import GOAL, TOLERANCE, Transfer, Usage
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import placement_hash, slot_key
 

@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from typing import Final
 
 from themis_server.cache import hot_set
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.node.storage.stores import Stores
 from themis_server.observability.log import get_logger
 from themis_server.storage.engine import EngineError

@@ -8,8 +8,8 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.config import Storage
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.shard import changefeed, rules
 from themis_server.shard.catalog_sync import CatalogSync
 from themis_server.shard.log_retention import LogTrimmer

@@ -12,7 +12,7 @@ from tenacity import (
 )
 
 from themis_server.clock import Clock
-from themis_server.metadata.topology import Shard, Topology, TopologyView, group_name
+from themis_server.metadata.topology.model import Shard, Topology, TopologyView, group_name
 from themis_server.polling import poll
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta

@@ -14,10 +14,10 @@ from collections.abc import Callable, Mapping
 from themis_server.api.waiting_port import WaitingPort
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, not_ready
-from themis_server.metadata.join import METHOD as JOIN
-from themis_server.metadata.join import JoinResponse, JoinService
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import KEY, Node
+from themis_server.metadata.membership.join import METHOD as JOIN
+from themis_server.metadata.membership.join import JoinResponse, JoinService
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology.model import KEY, Node
 from themis_server.node.membership.founding import Founding
 from themis_server.node.membership.join import join, join_or_wait
 from themis_server.node.membership.peer_port import PeerAuthorizer

@@ -15,10 +15,10 @@ from themis_server.admin.join_tokens import JoinTokens
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.join import METHOD, JoinRequest, JoinResponse, JoinService, decode_response
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import Node, TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.membership.join import METHOD, JoinRequest, JoinResponse, JoinService, decode_response
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.node.membership.founding import check_secret
 from themis_server.node.membership.peer_port import seeds
 from themis_server.observability.log import get_logger

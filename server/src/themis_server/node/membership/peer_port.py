@@ -17,9 +17,9 @@ from themis_server import __version__
 from themis_server.config import Config
 from themis_server.config.addresses import format_host_port
 from themis_server.errors import StartRefusedError
-from themis_server.metadata import releases
-from themis_server.metadata.join import METHOD as JOIN
-from themis_server.metadata.topology import Topology, TopologyView
+from themis_server.metadata.membership.join import METHOD as JOIN
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import Topology, TopologyView
 from themis_server.node.membership.founding import INIT, SEED
 from themis_server.observability.log import get_logger
 from themis_server.peer import (
@@ -119,7 +119,7 @@ class PeerAuthorizer:
         if entry is None:
             if other.epoch > known.epoch:
                 # It may be in a newer topology, but only a known member may supply that (see
-                # `metadata.topology_gossip`).
+                # `metadata.membership.gossip`).
                 self._claimed = max(self._claimed, other.epoch)
                 return Rejection("stale_epoch", f"epoch {known.epoch} has no node {other.node_id!r}; a newer one may")
             return Rejection("unknown_node", f"epoch {known.epoch} has no node {other.node_id!r}; it must join first")

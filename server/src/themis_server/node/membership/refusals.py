@@ -6,7 +6,7 @@ from typing import Final
 
 from themis_server.api.edge import PROBES, Edge
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.membership import upgrade_gate
 
 _WHILE_UNCONFIRMED: Final = upgrade_gate.OPERATIONS - {"getTopology"}

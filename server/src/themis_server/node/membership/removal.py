@@ -8,9 +8,9 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.local_cache import InMemoryCache, LocalCache
-from themis_server.metadata.topology import TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.stores.local_cache import InMemoryCache, LocalCache
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.peer import Counters
 from themis_server.polling import poll

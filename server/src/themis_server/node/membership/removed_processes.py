@@ -7,7 +7,7 @@ from pathlib import Path
 
 from themis_server.config.processes import REMOVED_MARKER, is_removed, stored_processes
 from themis_server.ids import PROCESS_LABEL, process_label
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology.model import Topology
 from themis_server.storage.directory import DataDirectoryError, read_identity
 
 

@@ -6,8 +6,8 @@ import msgspec
 
 from themis_server import __version__
 from themis_server.config import Config
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import Node, Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.model import Node, Topology
 from themis_server.storage.directory import Identity
 
 

@@ -15,8 +15,8 @@ from typing import Final
 
 from themis_server import __version__
 from themis_server.config import Config
-from themis_server.metadata import releases
-from themis_server.metadata.topology import NodeReport, Topology, TopologyView
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
 
 RELEASE_MIN: Final = "0.7"
 """The previous release. Its features are used without a gate."""

@@ -11,11 +11,11 @@ from themis_server.admin.node_status import MetadataSeen
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import catalog
-from themis_server.metadata.catalog_barrier import CHANGED
-from themis_server.metadata.local_cache import CachingStore, LocalCache
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import KEY, Topology, TopologyView
+from themis_server.metadata.catalog import catalog
+from themis_server.metadata.catalog.barrier import CHANGED
+from themis_server.metadata.stores.local_cache import CachingStore, LocalCache
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology.model import KEY, Topology, TopologyView
 from themis_server.node.metadata.rollback_guard import RollbackGuard
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import meta

@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING
 from themis_server.admin.node_status import STATUS, decode_status, encode_status_request
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import access
-from themis_server.metadata.catalog_barrier import CHANGED
-from themis_server.metadata.fencing import OLDER
-from themis_server.metadata.high_water_mark import HighWaterMark
-from themis_server.metadata.store import Delete, Put
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog import access
+from themis_server.metadata.catalog.barrier import CHANGED
+from themis_server.metadata.stores.high_water_mark import HighWaterMark
+from themis_server.metadata.stores.protocol import Delete, Put
+from themis_server.metadata.topology.fencing import OLDER
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.log import get_logger
 
 if TYPE_CHECKING:

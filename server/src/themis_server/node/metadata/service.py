@@ -16,20 +16,20 @@ from themis_server.admin.cluster import MetadataState
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.address_change import AddressAnnouncer
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.controller import KEY as COORDINATOR_KEY
 from themis_server.metadata.controller import PlacementController
-from themis_server.metadata.embedded import EmbeddedStore
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.leases import LeaseSweeper
-from themis_server.metadata.nodes import NodesView, Registration
+from themis_server.metadata.membership.address_change import AddressAnnouncer
+from themis_server.metadata.membership.gossip import TopologyGossip
+from themis_server.metadata.membership.nodes import NodesView, Registration
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
-from themis_server.metadata.store import Compacted, MetadataStore
-from themis_server.metadata.topology import Node, NodeReport, Topology, TopologyView
-from themis_server.metadata.topology_gossip import TopologyGossip
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.stores.embedded import EmbeddedStore
+from themis_server.metadata.stores.leases import LeaseSweeper
+from themis_server.metadata.stores.protocol import Compacted, MetadataStore
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import Node, NodeReport, Topology, TopologyView
 from themis_server.node.membership.catch_up import CatchUp
 from themis_server.node.membership.removed_processes import mark_removed
 from themis_server.node.membership.upgrade_gate import may_finalize

@@ -14,9 +14,9 @@ from typing import Protocol
 from prometheus_client import Counter, Gauge
 
 from themis_server.clock import Clock
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.failure_domains import FailureDomains, voters_by_group
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.failure_domains import FailureDomains, voters_by_group
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.replicas.group_stats import GroupStats
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.observability.metrics import retain, set_total

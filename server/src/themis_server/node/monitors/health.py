@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Final
 
-from themis_server.metadata.topology import NodeReport
+from themis_server.metadata.topology.model import NodeReport
 from themis_server.node.replicas.driver_observer import DriverObserver
 from themis_server.observability.log import get_logger
 from themis_server.replication.driver import Driver

@@ -8,7 +8,7 @@ from themis_server import __version__
 from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.metadata.topology import NodeReport, TopologyView
+from themis_server.metadata.topology.model import NodeReport, TopologyView
 from themis_server.node.metadata.external_store import EtcdService
 from themis_server.node.monitors.health import HealthMonitor
 from themis_server.node.replicas.group_stats import GroupStatsCollector

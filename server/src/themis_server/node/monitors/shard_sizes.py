@@ -7,8 +7,8 @@ from typing import Final
 
 from prometheus_client import Gauge
 
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.metrics import retain
 from themis_server.shard.replicas import Replicas
 

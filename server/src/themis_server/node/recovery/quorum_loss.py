@@ -22,12 +22,12 @@ from themis_server.admin import join_tokens
 from themis_server.clock import SystemClock
 from themis_server.config import Encryption
 from themis_server.maintenance.constraint_recovery import mark_recovered
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.collection_ids import skip_ids
-from themis_server.metadata.fencing import NAME as SEEN
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.recovery import GroupPlan, Plan, RecoveryRefused, Survey
-from themis_server.metadata.topology import KEY, Topology
+from themis_server.metadata.catalog.collection_ids import skip_ids
+from themis_server.metadata.recovery.quorum_loss import GroupPlan, Plan, RecoveryRefused, Survey
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.fencing import NAME as SEEN
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.model import KEY, Topology
 from themis_server.node.storage.encryption import unlock
 from themis_server.node.storage.local_values import DiskMetadataCache
 from themis_server.replication import offline

@@ -19,12 +19,14 @@ from themis_server.clock import SystemClock
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import catalog, controller, writeback
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.high_water_mark import load_mark
-from themis_server.metadata.topology import KEY, NODES, Topology
-from themis_server.metadata.writeback import CachedMetadata, Comparison, PeerState, StoreState
+from themis_server.metadata import controller
+from themis_server.metadata.catalog import catalog
+from themis_server.metadata.recovery import writeback
+from themis_server.metadata.recovery.writeback import CachedMetadata, Comparison, PeerState, StoreState
+from themis_server.metadata.stores.high_water_mark import load_mark
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.model import KEY, NODES, Topology
 from themis_server.node.membership.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.metadata.external_store import check_store_kind, configured_etcd
 from themis_server.node.storage.encryption import unlock

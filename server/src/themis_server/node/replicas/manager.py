@@ -11,8 +11,8 @@ import asyncio
 from collections.abc import Callable, Iterable, Mapping
 
 from themis_server.config import Raft
-from themis_server.metadata import assignments
-from themis_server.metadata.topology import NodeReport, Topology
+from themis_server.metadata.topology import assignments
+from themis_server.metadata.topology.model import NodeReport, Topology
 from themis_server.observability.log import get_logger
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Group, RaftTiming

@@ -16,7 +16,7 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.routing.replica_selection import METADATA
-from themis_server.metadata.topology import Topology, shard_id
+from themis_server.metadata.topology.model import Topology, shard_id
 from themis_server.node.membership.peer_port import PeerPort
 from themis_server.node.replicas.driver_observer import DriverObserver
 from themis_server.node.replicas.manager import GroupFactory

@@ -10,8 +10,8 @@ from typing import Final
 
 from themis_server.admin.node_status import StandbyLag
 from themis_server.clock import Clock
-from themis_server.metadata import sites
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology import sites
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta

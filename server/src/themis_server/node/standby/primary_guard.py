@@ -15,8 +15,8 @@ from typing import Final
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata import sites
-from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.topology import sites
+from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.peer import Identity
 

@@ -20,11 +20,11 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls
-from themis_server.metadata import sites
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.local_cache import LocalCache
-from themis_server.metadata.recovery import RecoveryRefused
-from themis_server.metadata.topology import Node, TopologyView, group_name
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
+from themis_server.metadata.stores.local_cache import LocalCache
+from themis_server.metadata.topology import sites
+from themis_server.metadata.topology.model import Node, TopologyView, group_name
 from themis_server.node.standby import primary_guard, promotion_report
 from themis_server.node.standby.lag import StandbyLagMeter
 from themis_server.node.standby.primary_guard import PrimaryGuard

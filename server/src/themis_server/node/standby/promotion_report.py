@@ -7,9 +7,9 @@ from datetime import UTC, datetime
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.maintenance.partial_transactions import PartialTransaction
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.recovery import Plan
-from themis_server.metadata.topology import Node, Topology, shard_id
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.recovery.quorum_loss import Plan
+from themis_server.metadata.topology.model import Node, Topology, shard_id
 from themis_server.node.standby.promotion_restart import Losses
 
 

@@ -25,10 +25,10 @@ from themis_server.errors import StartRefusedError, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.maintenance import partial_transactions
 from themis_server.maintenance.partial_transactions import PartialTransaction, ShardEnd
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.local_cache import LocalCache
-from themis_server.metadata.recovery import Plan, RecoveryRefused, Survey, make_plan
-from themis_server.metadata.topology import Node, Topology
+from themis_server.metadata.recovery.quorum_loss import Plan, RecoveryRefused, Survey, make_plan
+from themis_server.metadata.stores.local_cache import LocalCache
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.model import Node, Topology
 from themis_server.node.membership.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.recovery import quorum_loss as recovery
 from themis_server.node.recovery.quorum_loss import OpenDirectory

@@ -9,7 +9,7 @@ from typing import Final
 
 from themis_server.admin.users import Users
 from themis_server.errors import ThemisServerError
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.observability.log import get_logger
 from themis_server.security.admin_files import ADMIN, AdminFiles
 from themis_server.security.data_keys import DataKeys

@@ -20,8 +20,8 @@ from tenacity import (
 from themis_server.api.edge import Edge
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, ThemisServerError
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.local_cache import LocalCache
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.node.startup.admin_reset import AdminReset
 from themis_server.node.wiring.services import client_tls
 from themis_server.observability.log import get_logger

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata import access, transitions
-from themis_server.metadata.fencing import Fence
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.catalog import access
+from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology.fencing import Fence
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.membership import upgrade_gate
 from themis_server.node.membership.peer_port import PeerAuthorizer, PeerPort
 from themis_server.node.membership.removed_processes import mark_removed

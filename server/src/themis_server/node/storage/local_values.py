@@ -11,7 +11,7 @@ from themis_server.storage.engine import CorruptionError, DiskFull, Engine, Over
 
 
 class DiskMetadataCache:
-    """A `metadata.local_cache.LocalCache` in the node's state database.
+    """A `metadata.stores.local_cache.LocalCache` in the node's state database.
 
     Every save is synced: fencing depends on it surviving a power failure. No peer has these values, and a repair needs
     them to find the peers, so a spare copy is kept in memory and in the log database.

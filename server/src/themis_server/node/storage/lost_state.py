@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from themis_server.config import Config, Storage
-from themis_server.metadata.fencing import Fence
+from themis_server.metadata.topology.fencing import Fence
 from themis_server.node.storage.local_values import restore_spare_copy
 from themis_server.replication.log import Log
 from themis_server.storage import watermark

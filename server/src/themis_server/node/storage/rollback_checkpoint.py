@@ -11,8 +11,8 @@ import shutil
 from pathlib import Path
 
 from themis_server import __version__
-from themis_server.metadata import releases
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import releases
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.storage.encryption import CHECKPOINT_PREFIX
 from themis_server.node.storage.stores import Stores
 from themis_server.observability.log import get_logger

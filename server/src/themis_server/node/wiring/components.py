@@ -18,11 +18,11 @@ from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.local_state import StateDatabase
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.local_cache import LocalCache
-from themis_server.metadata.store import MetadataStore
-from themis_server.metadata.topology import TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.stores.local_cache import LocalCache
+from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.views import GroupStatus

@@ -9,7 +9,7 @@ from themis_server.api.handlers.schemas import SchemaHandlers
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.shards.index_progress import SearchStatus
-from themis_server.metadata.catalog_records import NamespaceOptions
+from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.node.wiring.components import Components
 from themis_server.schema_changes.records import ChangeRecords
 from themis_server.schema_changes.resumer import SchemaChangeResumer

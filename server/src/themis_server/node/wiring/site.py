@@ -8,8 +8,8 @@ from collections.abc import Awaitable, Callable
 from themis_server.clock import Clock
 from themis_server.gateway.metadata_group import MetadataGroup
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.catalog import Catalog
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.node.replicas.replication import ReplicationService
 from themis_server.node.standby import primary_guard
 from themis_server.node.standby.lag import StandbyLagMeter

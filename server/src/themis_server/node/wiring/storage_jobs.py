@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable
 
 from themis_server.clock import Clock
 from themis_server.config import Storage
-from themis_server.metadata.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.node.background.cache_keeper import CacheKeeper
 from themis_server.node.background.space_reclaimer import SpaceReclaimer
 from themis_server.node.storage.stores import Stores

@@ -11,7 +11,7 @@ from typing import Any, Final, Literal, TypeVar
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.metadata.topology import Topology, shard_id
+from themis_server.metadata.topology.model import Topology, shard_id
 from themis_server.observability.log import get_logger
 from themis_server.peer.errors import PeerFailed, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress

@@ -13,7 +13,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader, not_ready
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler, Identity
 from themis_server.replication.driver import Driver

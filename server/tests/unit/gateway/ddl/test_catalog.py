@@ -10,8 +10,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import DdlResponse, ResponseRecorder
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import CollectionOptions, NamespaceOptions
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import CollectionOptions, NamespaceOptions
 from themis_server.shard.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys

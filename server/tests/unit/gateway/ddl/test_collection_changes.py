@@ -17,9 +17,9 @@ from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway.ddl import collection_changes as service
 from themis_server.gateway.resolution import catalog_lease
 from themis_server.gateway.transactions import service as transactions
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.graphs import EdgeDefinition, GraphRecord
+from themis_server.metadata.ddl import collection_changes
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium

@@ -10,7 +10,7 @@ from themis_server._generated.names import key_of
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.writes import path as write
-from themis_server.metadata import schema_calls
+from themis_server.metadata.catalog import schema_calls
 from themis_server.storage import values
 from themis_server.storage.writes import WriteOp
 from themis_server.worker.offload import OffloadLimitError

@@ -15,10 +15,10 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.reads.read_session import query_collection
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.provenance import Provenance
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_keys import schema_key
-from themis_server.metadata.schemas import SchemaRecord
-from themis_server.metadata.store import Put
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.keys import schema_key
+from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.stores.protocol import Put
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
 from themis_server.storage import writes

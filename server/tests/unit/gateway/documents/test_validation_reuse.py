@@ -6,10 +6,10 @@ import pytest
 
 from server.tests.unit.gateway.references import foreign_key, shop_on_one_node
 from themis_server.gateway.transactions.foreign_keys import validation
-from themis_server.metadata import collection_changes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.foreign_keys import ForeignKey
-from themis_server.metadata.schemas import Schema
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.schemas import Schema
+from themis_server.metadata.ddl import collection_changes
 from themis_server.shard import schema_validation
 
 ORDERS = 40

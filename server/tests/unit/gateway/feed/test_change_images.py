@@ -17,8 +17,8 @@ from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.gateway.transactions import transaction
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery, mark_recovered
-from themis_server.metadata.catalog import NO_EXTRAS, CollectionOptions
-from themis_server.metadata.local_cache import InMemoryCache
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, CollectionOptions
+from themis_server.metadata.stores.local_cache import InMemoryCache
 from themis_server.shard import log_retention
 from themis_server.statemachine.command import Commit, WriteOp
 

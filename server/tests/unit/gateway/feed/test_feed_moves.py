@@ -18,9 +18,9 @@ from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed import reader, watcher
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions.operations import TransactionItem
-from themis_server.metadata import shard_changes
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology import shard_changes
+from themis_server.metadata.topology.model import shard_id
 from themis_server.shard import feed_reads
 from themis_server.statemachine.command import WriteOp
 

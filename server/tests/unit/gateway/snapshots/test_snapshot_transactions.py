@@ -25,9 +25,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.snapshots.rounds import Round
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.indexes.secondary.entries import IndexCondition, spans
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.shard import snapshot_intents
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes

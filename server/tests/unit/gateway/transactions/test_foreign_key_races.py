@@ -10,7 +10,7 @@ from server.tests.unit.gateway.references import CASCADE, RESTRICT, SET_NULL, Sh
 from server.tests.unit.inprocess_cluster import InProcessCluster, leads_all
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.transaction import Transaction
-from themis_server.metadata.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 
 pytestmark = pytest.mark.medium
 

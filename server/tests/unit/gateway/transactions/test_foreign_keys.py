@@ -23,11 +23,11 @@ from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import validation, violations
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.maintenance.expiry import ExpiryWriter
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord
-from themis_server.metadata.foreign_key_changes import check_collection_drop, check_index_drop, plan_schema
-from themis_server.metadata.schemas import SchemaRecord
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.ddl import indexes
+from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop, check_index_drop, plan_schema
 from themis_server.observability.metrics import value_of
 from themis_server.shard import ttl
 from themis_server.statemachine.command import WriteOp

@@ -36,9 +36,9 @@ from themis_server.indexes.secondary.entries import equality_spans, expression_f
 from themis_server.indexes.secondary.routes import CURSOR_UUID
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.routed_indexes import builder
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.query.execution.routed_scan import routed
 from themis_server.query.indexing.copies import WHOLE_BYTES_MAX, original_of
 from themis_server.shard import probe_reader

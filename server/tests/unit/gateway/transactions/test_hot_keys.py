@@ -5,7 +5,7 @@ from __future__ import annotations
 from server.tests.unit.metadata.world import node
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.routing.router import Router
-from themis_server.metadata.topology import TopologyView, initial
+from themis_server.metadata.topology.model import TopologyView, initial
 from themis_server.storage.placement import PlacementKey, slot_key
 
 

@@ -24,9 +24,9 @@ from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.routes import holder_of
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.routed_indexes import builder
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import Duplicate, IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import Duplicate, IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 from themis_server.shard.index_build import IndexBuilder
 from themis_server.shard.step_sizes import StepSizes
 from themis_server.shard.ttl import TtlSweeper

@@ -9,9 +9,9 @@ from server.tests.unit.gateway.index_steps import UniqueSteps
 from server.tests.unit.gateway.references import EDGES, address, foreign_key, shop_on_one_node
 from server.tests.unit.inprocess import refused
 from themis_server.errors import ErrorCode
-from themis_server.metadata import indexes
-from themis_server.metadata.catalog import NO_EXTRAS
-from themis_server.metadata.catalog_records import IndexRecord, Uniqueness
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
+from themis_server.metadata.ddl import indexes
 
 DUPLICATE = ErrorCode.UNIQUE_VIOLATION
 SEVEN = ["7", 7, address("people/7")[1], address("people/7")[1].upper()]

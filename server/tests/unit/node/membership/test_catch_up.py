@@ -7,9 +7,9 @@ import math
 import pytest
 from msgspec.structs import replace
 
-from server.tests.unit.metadata.test_recovery import topology
+from server.tests.unit.metadata.recovery.test_quorum_loss import topology
 from themis_server.clock import SystemClock
-from themis_server.metadata.topology import TopologyView
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.node.membership import catch_up
 from themis_server.replication.views import GroupView
 

@@ -11,8 +11,8 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.world import node
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.join import JoinResponse
+from themis_server.metadata.membership.join import JoinResponse
+from themis_server.metadata.topology import model as topologies
 from themis_server.node.membership import join
 from themis_server.peer import PeerAddress, PeerCalls, PeerRefused, PeerUnreachable, Rejection
 

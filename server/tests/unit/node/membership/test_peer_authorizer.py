@@ -11,8 +11,8 @@ from server.tests.unit.metadata.world import node
 from themis_server import __version__
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.membership.peer_port import PeerAuthorizer
 from themis_server.peer import Identity
 from themis_server.storage.directory import FORMAT

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import node
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
 from themis_server.node.membership.peer_port import addresses_of
 
 

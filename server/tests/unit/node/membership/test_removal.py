@@ -9,10 +9,10 @@ import pytest
 from server.tests.unit.metadata.world import node
 from themis_server import ids
 from themis_server.clock import ManualClock
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.local_cache import InMemoryCache
-from themis_server.metadata.topology import TopologyView
-from themis_server.metadata.topology_manager import TopologyManager
+from themis_server.metadata.stores.local_cache import InMemoryCache
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.manager import TopologyManager
+from themis_server.metadata.topology.model import TopologyView
 from themis_server.node.membership.removal import MembershipMonitor
 from themis_server.peer import Counters, Identity
 from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode_hello

@@ -9,8 +9,8 @@ from server.tests.unit.metadata.world import node
 from themis_server import __version__
 from themis_server._generated.operations import OPERATIONS
 from themis_server.config import load
-from themis_server.metadata import releases
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology import releases
 from themis_server.node.membership import upgrade_gate
 
 NODES = (replace(node(1), version=__version__), replace(node(2), version="0.4.0"))

@@ -10,8 +10,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from server.tests.unit.replication.network import Member, Network, put_command
 from themis_server.clock import ManualClock
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import Node, ReplicaPlacement, Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.model import Node, ReplicaPlacement, Topology
 from themis_server.node.monitors.cluster_gauges import ClusterGauges, ClusterSources, count_groups_at_risk
 from themis_server.node.replicas.group_stats import GroupStats, collect_group_stats
 from themis_server.observability.cluster_definitions import CLUSTER_METRICS

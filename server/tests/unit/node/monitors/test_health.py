@@ -8,7 +8,7 @@ from typing import Any, cast
 import pytest
 
 from themis_server import __version__
-from themis_server.metadata.topology import NodeReport
+from themis_server.metadata.topology.model import NodeReport
 from themis_server.node.monitors.health import SLOW_SYNC_S, HealthMonitor
 from themis_server.node.replicas.driver_observer import DriverObserver
 from themis_server.observability.instruments import Instruments

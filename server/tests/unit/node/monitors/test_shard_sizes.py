@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
-from themis_server.metadata.topology import shard_id
+from themis_server.metadata.topology.model import shard_id
 from themis_server.node.monitors.shard_sizes import ShardSizes
 from themis_server.observability.instruments import Instruments
 

@@ -16,9 +16,8 @@ import themis_native
 from themis_server.clock import SystemClock
 from themis_server.config import load_with_origins
 from themis_server.ids import raft_id
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.collection_ids import IDS_SKIPPED, NEXT_ID, SKIPPED
-from themis_server.metadata.recovery import (
+from themis_server.metadata.catalog.collection_ids import IDS_SKIPPED, NEXT_ID, SKIPPED
+from themis_server.metadata.recovery.quorum_loss import (
     TERMS_SKIPPED,
     Plan,
     RecoveryRefused,
@@ -26,7 +25,8 @@ from themis_server.metadata.recovery import (
     make_plan,
     sealed,
 )
-from themis_server.metadata.topology import KEY, Node, ReplicaPlacement, Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.model import KEY, Node, ReplicaPlacement, Topology
 from themis_server.node.recovery import quorum_loss as recovery
 from themis_server.node.storage.local_values import DiskMetadataCache
 from themis_server.node.storage.stores import open_stores
@@ -62,7 +62,7 @@ SHARDS = 3
 CRASHING = """
 import os, shutil, signal, sys
 from pathlib import Path
-from themis_server.metadata.recovery import Plan, decode
+from themis_server.metadata.recovery.quorum_loss import Plan, decode
 from themis_server.node.recovery import quorum_loss as recovery
 from themis_server.storage.rocks import RocksEngine
 

@@ -11,10 +11,10 @@ import pytest
 from server.tests.unit.metadata.world import node
 from themis_server.admin.node_status import MetadataSeen, NodeStatus
 from themis_server.config import Config
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.high_water_mark import StoreMarks
-from themis_server.metadata.store import Listing, Value
-from themis_server.metadata.writeback import CachedMetadata
+from themis_server.metadata.recovery.writeback import CachedMetadata
+from themis_server.metadata.stores.high_water_mark import StoreMarks
+from themis_server.metadata.stores.protocol import Listing, Value
+from themis_server.metadata.topology import model as topologies
 from themis_server.node.recovery import writeback
 
 _TOPOLOGY = topologies.initial(node(1), 2, 1, cluster="c1", embedded=False)

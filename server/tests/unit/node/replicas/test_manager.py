@@ -9,7 +9,7 @@ from typing import Any, cast
 import msgspec
 
 from server.tests.unit.metadata.world import node
-from themis_server.metadata import topology as topologies
+from themis_server.metadata.topology import model as topologies
 from themis_server.node.replicas.manager import GroupFactory, ReplicaManager
 from themis_server.replication.thread import DriverThread
 

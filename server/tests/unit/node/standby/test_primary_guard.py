@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from server.tests.unit.metadata.test_sites import two_sites
+from server.tests.unit.metadata.topology.test_sites import two_sites
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata import sites, transitions
-from themis_server.metadata.topology import Node, TopologyView
+from themis_server.metadata.topology import sites, transitions
+from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.node.standby.primary_guard import PrimaryGuard
 
 EAST, WEST = ("n001", "n002", "n003"), ("n101", "n102", "n103")

@@ -12,7 +12,7 @@ import pytest
 from server.tests.encryption import contents, need_extension
 from themis_server.config import Config, load_with_origins
 from themis_server.errors import StartRefusedError
-from themis_server.metadata.recovery import RecoveryRefused
+from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
 from themis_server.node import Node
 from themis_server.node.membership import peer_port
 from themis_server.node.recovery import quorum_loss as recovery

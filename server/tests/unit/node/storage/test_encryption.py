@@ -22,7 +22,7 @@ from themis_server.admin.audit.files import AuditFiles
 from themis_server.admin.audit.records import Record, time_of
 from themis_server.clock import SystemClock
 from themis_server.config import Config, Encryption, Node
-from themis_server.metadata.recovery import RecoveryRefused
+from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
 from themis_server.node.monitors.history_file import HistoryFile
 from themis_server.node.recovery import quorum_loss as recovery
 from themis_server.node.storage import encryption, rollback_checkpoint

@@ -12,8 +12,8 @@ from server.tests.unit.metadata.world import node
 from themis_server import __version__
 from themis_server.clock import SystemClock
 from themis_server.config import Config
-from themis_server.metadata import topology as topologies
-from themis_server.metadata.topology import Topology
+from themis_server.metadata.topology import model as topologies
+from themis_server.metadata.topology.model import Topology
 from themis_server.node.storage import rollback_checkpoint
 from themis_server.node.storage.stores import Stores, open_stores
 from themis_server.observability.instruments import Instruments

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from themis_server.gateway.transactions.foreign_keys.children import Reader
-from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 

@@ -13,10 +13,10 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Retry, RowChange, Transaction
-from themis_server.metadata.cascades import CascadeRecords
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import CascadeRecord
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.records import CascadeRecord
+from themis_server.metadata.ddl.cascades import CascadeRecords
 from themis_server.schema.cascades import OnDelete
 
 _Conflict = tuple[RowChange, bytes, ForeignKey | None]

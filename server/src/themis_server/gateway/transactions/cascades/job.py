@@ -31,9 +31,9 @@ from themis_server.gateway.transactions.transaction import Item
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobFailedError, JobInterruptedError
-from themis_server.metadata.cascades import CascadeRecords
-from themis_server.metadata.catalog_records import CascadeRecord
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.records import CascadeRecord
+from themis_server.metadata.ddl.cascades import CascadeRecords
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import slot_of

@@ -19,7 +19,7 @@ from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
-from themis_server.metadata.catalog_records import CascadeRecord
+from themis_server.metadata.catalog.records import CascadeRecord
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 

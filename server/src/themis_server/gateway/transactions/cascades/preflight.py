@@ -13,7 +13,7 @@ from themis_server.gateway.transactions.constraint_inspector import ConstraintIn
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
 

@@ -14,8 +14,8 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, JobInterruptedError, Resumer
-from themis_server.metadata import exclusions
-from themis_server.metadata.catalog_records import CascadeRecord
+from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog.records import CascadeRecord
 from themis_server.storage.placement import slot_of
 
 RESTORED_DELAY_S: Final = 20.0

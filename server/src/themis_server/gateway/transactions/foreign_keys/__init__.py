@@ -1,4 +1,4 @@
-"""Enforces foreign keys and the integrity of graphs, which `metadata.foreign_keys` defines.
+"""Enforces foreign keys and the integrity of graphs, which `metadata.catalog.foreign_keys` defines.
 
 Invariant: a new reference commits only under a shared lock on its parent, and a parent's children are looked up only
 under an exclusive one. So no write leaves an orphan. See docs/internals/transactions.md.

@@ -12,7 +12,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
-from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, Reference
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import OnDelete
 from themis_server.shard.read_guard import STRONG
 from themis_server.shard.wire import LookupPart

@@ -17,8 +17,8 @@ from themis_server.gateway.transactions.foreign_keys.children import (
 )
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Retry, Transaction, too_large
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint, version_digest
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.query.commit.reads import READS_MAX, CollectionReads
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.statemachine.command import Write, WriteOp

@@ -32,8 +32,8 @@ from themis_server.gateway.transactions.foreign_keys.sequential import Sequentia
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 

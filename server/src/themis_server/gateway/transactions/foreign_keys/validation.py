@@ -31,9 +31,9 @@ from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.indexes.secondary.routes import holder_of
-from themis_server.metadata import schema_calls
-from themis_server.metadata.catalog import Catalog, Collection
-from themis_server.metadata.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
+from themis_server.metadata.catalog import schema_calls
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.polling import poll

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from themis_server.metadata.foreign_keys import ForeignKeys
+from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.schema.cascades import OnDelete
 
 Stages = list[list[list[int]]]

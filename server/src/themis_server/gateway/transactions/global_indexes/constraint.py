@@ -9,8 +9,8 @@ from typing import Final
 
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import CopyState, IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import CopyState, IndexRecord
 from themis_server.query.indexing.copies import Copy, CopyExtractor
 from themis_server.statemachine.command import Outcome, Write, WriteOp
 

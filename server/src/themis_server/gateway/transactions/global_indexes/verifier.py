@@ -6,8 +6,8 @@ from typing import Final, NamedTuple
 
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.indexes.secondary.routes import CURSOR_UUID
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.query.indexing.copies import Copy, CopyExtractor
 from themis_server.storage import values
 

@@ -15,8 +15,8 @@ import orjson
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import ENTRIES_MAX
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import IndexRecord
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.query.errors import Number
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine.command import Write, WriteOp

@@ -11,8 +11,8 @@ from themis_server.gateway.transactions.transaction import RowChange, Transactio
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
 from themis_server.indexes.secondary.routes import Holder, holder_of
-from themis_server.metadata.catalog import Collection
-from themis_server.metadata.catalog_records import Uniqueness
+from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.records import Uniqueness
 from themis_server.statemachine.command import WriteOp
 
 CLAIMS_MAX: Final = 100_000

@@ -1,0 +1,209 @@
+"""The stored users, tokens and access mode, and this node's copy of them.
+
+    /catalog/access/mode           the mode; rewritten with every change of a user, so that those are serialized
+    /catalog/access/mode_changed   the Unix time in ms at which the mode of a cluster with data last changed
+    /catalog/access/users/{name}   UserRecord
+    /catalog/access/tokens/{id}    TokenRecord of a session or an API token
+    /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
+    /catalog/access/changed        written with every change, so that one read tells whether a copy is current
+
+They are part of the catalog to share its watch, its copy on disk and its write-back to etcd.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable
+from typing import Final, Literal, TypeAlias
+
+import msgspec
+
+from themis_server.metadata.stores.protocol import Delete, Put
+from themis_server.security.passwords import PasswordHash
+from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
+
+Mode: TypeAlias = Literal["open", "observe", "enforced"]
+
+ROOT: Final = "/catalog/access/"
+MODE: Final = ROOT + "mode"
+MODE_CHANGED: Final = ROOT + "mode_changed"
+USERS: Final = ROOT + "users/"
+TOKENS: Final = ROOT + "tokens/"
+REMOVED: Final = ROOT + "removed/"
+CHANGED: Final = ROOT + "changed"
+
+TOKEN_WRITES_MAX: Final = 32
+"""Per transaction, since all tokens together may exceed its size limit."""
+USERS_MAX: Final = 1000
+GRANTS_MAX: Final = 256
+"""Per user."""
+
+_CACHED_MAX: Final = 16_384
+_SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
+
+
+class UserRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A user as stored."""
+
+    id: str
+    created_ms: int
+    password: PasswordHash | None = None
+    grants: tuple[Grant, ...] = ()
+    must_change_password: bool = False
+    """Whether it is a one-time password, which opens no session."""
+    revoked: tuple[tuple[Grant, int], ...] = ()
+    """When each grant was last revoked, in Unix ms. A restore skips a grant whose revocation its backup lacks."""
+
+
+class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A session or an API token as stored. It ends with its user, and a session also with the user's password."""
+
+    sha256: str
+    user: str
+    user_id: str
+    created_ms: int
+    expires_ms: int
+    scope: Scope = UNSCOPED
+    description: str = ""
+    password_salt: bytes = b""
+    """For a session, identifies the password that opened it."""
+
+    @property
+    def is_session(self) -> bool:
+        """Whether a login created it."""
+        return bool(self.password_salt)
+
+
+_mode_decoder: Final[msgspec.json.Decoder[Mode]] = msgspec.json.Decoder(Mode)
+_user_decoder: Final = msgspec.json.Decoder(UserRecord)
+_token_decoder: Final = msgspec.json.Decoder(TokenRecord)
+
+
+def decode_mode(data: bytes | None) -> Mode:
+    """Return the mode that the value of `MODE`, or its absence, stands for."""
+    return "open" if data is None else _mode_decoder.decode(data)
+
+
+class _RightsCache(dict[Principal, Rights]):
+    """Computes rights on a miss, so that a hit runs no Python code."""
+
+    def __init__(self, compute: Callable[[Principal], Rights]) -> None:
+        super().__init__()
+        self._compute = compute
+
+    def __missing__(self, principal: Principal) -> Rights:
+        rights = self._compute(principal)
+        if len(self) >= _CACHED_MAX:  # each OIDC token is another principal
+            self.clear()
+        if rights is not NO_RIGHTS:
+            self[principal] = rights
+        return rights
+
+
+class AccessRecords:
+    """The cached records; the catalog's watch keeps them current. Event loop only."""
+
+    def __init__(self) -> None:
+        self.mode: Mode = "open"
+        self.mode_changed_ms = 0
+        self.revision = 0
+        """The revision of `MODE`: it changes with the mode, a user or a grant."""
+        self.users: dict[str, UserRecord] = {}
+        self.tokens: dict[str, TokenRecord] = {}
+        self._token_revisions: dict[str, int] = {}
+        self.removed: set[str] = set()
+        self._rights = _RightsCache(self._compute_rights)
+        self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
+        """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
+        self._changed: asyncio.Future[None] | None = None
+
+    def clear(self) -> None:
+        """Forget everything, before the catalog is loaded again."""
+        self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
+        self.mode_changed_ms, self._token_revisions = 0, {}
+        self.removed = set()
+        self.invalidate()
+
+    def apply(self, key: str, data: bytes | None, revision: int) -> None:
+        """Apply a change of a key; `data` is None for a deletion."""
+        if key == MODE:
+            self.mode, self.revision = decode_mode(data), 0 if data is None else revision
+        elif key == MODE_CHANGED:
+            self.mode_changed_ms = int(data or 0)
+        elif key.startswith(USERS):
+            if data is None:
+                self.users.pop(key.removeprefix(USERS), None)
+            else:
+                self.users[key.removeprefix(USERS)] = _user_decoder.decode(data)
+        elif key.startswith(TOKENS):
+            if data is None:
+                self.tokens.pop(key.removeprefix(TOKENS), None)
+                self._token_revisions.pop(key, None)
+            else:
+                self.tokens[key.removeprefix(TOKENS)] = _token_decoder.decode(data)
+                self._token_revisions[key] = revision
+        elif key.startswith(REMOVED):
+            self.removed.add(key.removeprefix(REMOVED))
+        self.invalidate()
+
+    def invalidate(self) -> None:
+        """Forget the cached rights, and wake those who wait for `next_change`."""
+        self._rights.clear()
+        changed, self._changed = self._changed, None
+        if changed is not None:
+            changed.set_result(None)
+
+    def next_change(self) -> asyncio.Future[None]:
+        """Return a future for the next change. It is shared, so pass it to `asyncio.wait`, which does not cancel it."""
+        if self._changed is None:
+            self._changed = asyncio.get_running_loop().create_future()
+        return self._changed
+
+    def revocations(self, namespace: str) -> list[Put]:
+        """Return the writes that take every grant in a namespace away. They hold only while `revision` is current."""
+        puts = []
+        for name, user in self.users.items():
+            kept = tuple([grant for grant in user.grants if grant.namespace != namespace])
+            if kept != user.grants:
+                puts.append(Put(USERS + name, msgspec.json.encode(msgspec.structs.replace(user, grants=kept))))
+        return [*puts, Put(MODE, msgspec.json.encode(self.mode)), Put(CHANGED, b"{}")] if puts else []
+
+    def scope_revocations(
+        self, namespace: str, before_ms: float = math.inf
+    ) -> tuple[dict[str, int], list[Put | Delete]]:
+        """Return the comparisons and writes that take a namespace from the scopes of up to `TOKEN_WRITES_MAX` tokens.
+
+        A token with no other namespace is deleted. Only tokens created before `before_ms` count.
+        """
+        ops: list[Put | Delete] = []
+        for token_id, token in self.tokens.items():
+            if namespace in token.scope.namespaces and token.created_ms < before_ms and len(ops) < TOKEN_WRITES_MAX:
+                kept = tuple([name for name in token.scope.namespaces if name != namespace])
+                narrowed = msgspec.structs.replace(token, scope=msgspec.structs.replace(token.scope, namespaces=kept))
+                ops.append(Put(TOKENS + token_id, msgspec.json.encode(narrowed)) if kept else Delete(TOKENS + token_id))
+        return {op.key: self._token_revisions[op.key] for op in ops}, [*ops, Put(CHANGED, b"{}")] if ops else []
+
+    def holder(self, token: TokenRecord) -> UserRecord | None:
+        """Return the user of a token; None if the token has ended with its user or password."""
+        user = self.users.get(token.user)
+        if user is None or user.id != token.user_id:
+            return None
+        if token.is_session and (user.password is None or user.password.salt != token.password_salt):
+            return None
+        return user
+
+    def _compute_rights(self, principal: Principal) -> Rights:
+        if principal.is_system:
+            return _SYSTEM_RIGHTS
+        if principal.external is not None:
+            return Rights(principal.external.grants, expires_ms=principal.external.expires_ms)
+        user = self.users.get(principal.user)
+        if user is None or user.id != principal.user_id:
+            return NO_RIGHTS
+        if not principal.token_id:
+            return Rights(user.grants)
+        token = self.tokens.get(principal.token_id)
+        if token is None or self.holder(token) is not user:
+            return NO_RIGHTS
+        return Rights(user.grants, token.scope, token.expires_ms)

@@ -1,0 +1,44 @@
+"""Catalog records of saved queries, which users store and share through the console."""
+
+from __future__ import annotations
+
+import hashlib
+
+import msgspec
+
+from themis_server.errors import ErrorCode
+from themis_server.metadata.catalog.registry import Registry
+
+
+class QueryRecord(msgspec.Struct, frozen=True):
+    """A saved query as stored."""
+
+    title: str
+    text: str
+    params: str
+    """The values of its parameters, as JSON."""
+    view: str
+    changed_ms: int
+
+    @property
+    def values(self) -> dict[str, msgspec.Raw]:
+        """The values of its parameters by name."""
+        return msgspec.json.decode(self.params, type=dict[str, msgspec.Raw]) if self.params.startswith("{") else {}
+
+    @property
+    def digest(self) -> str:
+        """Identifies what it reads: its text and its values."""
+        return hashlib.sha256(msgspec.json.encode([self.text, self.values], order="sorted")).hexdigest()
+
+    def why_not_settable(self, parameter: str) -> str | None:
+        """Return why a URL cannot give a parameter another value; None if it can."""
+        if parameter.startswith("@"):
+            return f"@{parameter[:64]} names a collection, which a URL cannot choose; save another query"
+        if parameter not in self.values:
+            return f"the query has no saved value for @{parameter[:64]}; check the spelling, or save it with one"
+        return None
+
+
+def query_registry() -> Registry[QueryRecord]:
+    """Return an empty registry of saved queries."""
+    return Registry("/catalog/queries/", QueryRecord, "saved query", ErrorCode.SAVED_QUERY_NOT_FOUND)
