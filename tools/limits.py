@@ -101,8 +101,8 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         ),
         Limit("writes or rows kept under an idempotency key", "query.writes.journal:RECORD_BYTES_MAX", "bytes"),
         Limit("saved queries of a namespace", "api.handlers.saved_queries:_QUERIES_MAX"),
-        Limit("rows of a saved query by GET", "coordinator.saved_queries:ROWS_MAX"),
-        Limit("result of a saved query by GET", "coordinator.saved_queries:BYTES_MAX", "bytes"),
+        Limit("rows of a saved query by GET", "coordinator.endpoints.saved_queries:ROWS_MAX"),
+        Limit("result of a saved query by GET", "coordinator.endpoints.saved_queries:BYTES_MAX", "bytes"),
     ),
     "Indexes and schemas": (
         Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),

@@ -446,7 +446,7 @@
 
 - name: reader-locks
   about: "A query writes, locks or records an idempotency key without the role writer."
-  file: themis_server/coordinator/data_service.py
+  file: themis_server/coordinator/workers/data_service.py
   find: "await self._services.gateway.access.require(self.reads.context.principal, \"writer\", self._namespace)"
   replace: "pass"
   cases:
@@ -455,7 +455,7 @@
 
 - name: foreign-graph-found
   about: "A query finds a foreign graph."
-  file: themis_server/coordinator/data_service.py
+  file: themis_server/coordinator/workers/data_service.py
   find: "await self._services.gateway.access.require(self.reads.context.principal, \"reader\", request.namespace)"
   replace: "pass"
   cases:
@@ -463,7 +463,7 @@
 
 - name: reader-replays-write
   about: "A reader gets the rows of an earlier write."
-  file: themis_server/coordinator/data_service.py
+  file: themis_server/coordinator/workers/data_service.py
   find: "not access.allows(principal, \"writer\", self._namespace)"
   replace: "False"
   cases:
@@ -471,7 +471,7 @@
 
 - name: read-namespace-forgotten
   about: "A query forgets which namespaces it has read."
-  file: themis_server/coordinator/data_service.py
+  file: themis_server/coordinator/workers/data_service.py
   find: "self._note_read(found.namespace)"
   replace: "pass"
   cases:
@@ -479,7 +479,7 @@
 
 - name: all-queries-shown
   about: "Everybody sees all queries."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: "or _holds(access, principal, \"admin\", query):"
   replace: "or True:"
   cases:
@@ -487,7 +487,7 @@
 
 - name: anybody-lists-as-operator
   about: "Everybody sees all queries without their texts."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: "access.allows(principal, \"operator\", ALL)"
   replace: "True"
   cases:
@@ -495,7 +495,7 @@
 
 - name: operator-sees-texts
   about: "An operator sees the texts of queries."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: "msgspec.structs.replace(query, query=\"\")"
   replace: "query"
   cases:
@@ -503,31 +503,31 @@
 
 - name: all-statements-shown
   about: "Everybody sees all slow statements."
-  file: themis_server/coordinator/slow_statements.py
+  file: themis_server/coordinator/monitoring/slow_statements.py
   find: "visible(access, principal, [one.slowest])"
   replace: "[one.slowest]"
   cases:
-  - unit/coordinator/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
+  - unit/coordinator/monitoring/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
 
 - name: operator-sees-statements
   about: "An operator sees the texts of slow statements."
-  file: themis_server/coordinator/slow_statements.py
+  file: themis_server/coordinator/monitoring/slow_statements.py
   find: "one if query.query else"
   replace: "one if True else"
   cases:
-  - unit/coordinator/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
+  - unit/coordinator/monitoring/test_slow_statements.py::test_a_caller_sees_only_the_totals_of_queries_that_it_may_see
 
 - name: reader-writes-directly
   about: "A direct write needs only the role reader."
-  file: themis_server/coordinator/inline_commit.py
+  file: themis_server/coordinator/inline/commit.py
   find: "Action.WRITE"
   replace: "Action.READ"
   cases:
-  - unit/coordinator/test_direct_writer.py::test_a_reader_cannot_write
+  - unit/coordinator/inline/test_direct_writer.py::test_a_reader_cannot_write
 
 - name: any-admin-stops
   about: "An admin of any namespace stops a query."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: "return _holds(access, principal, \"admin\", query) or"
   replace: "return True or"
   cases:
@@ -535,11 +535,11 @@
 
 - name: reader-spills-into-reserve
   about: "A reader's REMOVE may spill into the disk's reserve."
-  file: themis_server/coordinator/data_service.py
+  file: themis_server/coordinator/workers/data_service.py
   find: " and access.allows(principal, \"writer\", self._namespace)"
   replace: ""
   cases:
-  - unit/coordinator/test_spill_quota.py::test_only_a_writers_removal_spills_into_the_reserve
+  - unit/coordinator/workers/test_spill_quota.py::test_only_a_writers_removal_spills_into_the_reserve
 
 - name: detached-query-by-anybody
   about: "Anybody starts a detached query in any namespace."
@@ -647,7 +647,7 @@
 
 - name: all-queries-own
   about: "Another user's query counts as one's own."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: "access.owns(principal, query.principal) and "
   replace: ""
   cases:
@@ -655,7 +655,7 @@
 
 - name: own-query-out-of-scope
   about: "A narrowed token sees its user's other queries."
-  file: themis_server/coordinator/query_access.py
+  file: themis_server/coordinator/monitoring/query_access.py
   find: " and _holds(access, principal, \"reader\", query)"
   replace: ""
   cases:
@@ -927,7 +927,7 @@
 
 - name: foreign-graph-found-inline
   about: "An inline query finds a foreign graph."
-  file: themis_server/coordinator/inline_store.py
+  file: themis_server/coordinator/inline/store.py
   find: "not gateway.access.allows(self._request.principal, \"reader\", self.namespace)"
   replace: "False"
   cases:
@@ -951,11 +951,11 @@
 
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
-  file: themis_server/coordinator/inline_commit.py
+  file: themis_server/coordinator/inline/commit.py
   find: 'self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)'
   replace: "True"
   cases:
-  - unit/coordinator/test_inline_access.py::test_the_write_of_a_reader_is_left_to_a_worker
+  - unit/coordinator/inline/test_access.py::test_the_write_of_a_reader_is_left_to_a_worker
 
 - name: anybody-rotates-keys
   about: "Rotating a key needs no role."
@@ -1203,11 +1203,11 @@
   find: 'not self._access.admits(context.principal, "reader", earlier.namespace)'
   replace: "False"
   cases:
-  - unit/coordinator/test_prepared.py::test_a_change_reaches_a_prepared_statement[another_caller]
+  - unit/coordinator/inline/test_prepared.py::test_a_change_reaches_a_prepared_statement[another_caller]
 
 - name: foreigner-takes-snapshot
   about: "A foreigner's query takes the snapshot that another tenant has made its default."
-  file: themis_server/coordinator/atomic_requests.py
+  file: themis_server/coordinator/writes/atomic_requests.py
   find: 'not gateway.access.allows(request.principal, "reader", request.namespace)'
   replace: "False"
   cases:
@@ -1255,7 +1255,7 @@
 
 - name: get-writes
   about: "A GET request runs a saved query that writes."
-  file: themis_server/coordinator/saved_queries.py
+  file: themis_server/coordinator/endpoints/saved_queries.py
   find: 'require_read_only(plan.body, "a GET request")'
   replace: "pass"
   cases:

@@ -170,7 +170,7 @@
 
 - name: rows-given-once
   about: The rows of a lost cursor response are not sent again.
-  file: themis_server/coordinator/running_query.py
+  file: themis_server/coordinator/workers/running_query.py
   find: "last.start == after < last.end"
   replace: "after < 0"
   cases:
@@ -179,7 +179,7 @@
 
 - name: query-of-nobody
   about: A query keeps running after its client disconnects.
-  file: themis_server/coordinator/running_query.py
+  file: themis_server/coordinator/workers/running_query.py
   find: "            self.stop(failures.stopped(\"the client disconnected\"))\n"
   replace: ""
   cases:
@@ -219,7 +219,7 @@
 
 - name: cursor-not-renewed
   about: A cursor's idle timeout is not reset by fetches.
-  file: themis_server/coordinator/running_query.py
+  file: themis_server/coordinator/workers/running_query.py
   find: "            self._expiry.cancel()\n            self._expiry = None"
   replace: "            pass"
   cases:

@@ -38,11 +38,11 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "query.buffers.records": {"_BLOCK_BYTES": 512, "_CACHED_BLOCKS": 2, "_MEMORY_SHARE": 1 << 20},
 }
 _READS: Final[Mapping[str, Mapping[str, float]]] = {
-    "coordinator.data_service": {"_PAGE_ITEMS": 7, "_INDEX_ENTRIES_MAX": 7},
-    "coordinator.fragments": {"_BATCH_ROWS": 9},
-    "coordinator.inline_reader": {"DOCUMENTS_MAX": 6, "ENTRIES_MAX": 12},
-    "coordinator.inline_store": {"_CACHED_MATCHES_MAX": 2, "_SEARCH_PAGE_MAX": 4, "_POSTINGS_MAX": 20},
-    "coordinator.inline_vectors": {"_FILTERED_MAX": 20, "_CHANGED_MAX": 3},
+    "coordinator.workers.data_service": {"_PAGE_ITEMS": 7, "_INDEX_ENTRIES_MAX": 7},
+    "coordinator.workers.fragments": {"_BATCH_ROWS": 9},
+    "coordinator.inline.reader": {"DOCUMENTS_MAX": 6, "ENTRIES_MAX": 12},
+    "coordinator.inline.store": {"_CACHED_MATCHES_MAX": 2, "_SEARCH_PAGE_MAX": 4, "_POSTINGS_MAX": 20},
+    "coordinator.inline.vectors": {"_FILTERED_MAX": 20, "_CHANGED_MAX": 3},
     "derived.feed_position": {"_PAGE_EVENTS": 5},
     "derived.registry": {"_CHANGED_MIN": 5, "_EAGER_ROWS_MIN": 9, "_EAGER_ROWS_PER_VALUE": 2},
     "derived.search_index": {"_INLINE_KEYS_MAX": 3},

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Iterator
 import pytest
 
 from server.tests.unit.inprocess_cluster import InProcessCluster
-from themis_server.coordinator import inline_scheduler
+from themis_server.coordinator.inline import scheduler as inline_scheduler
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 
 from themis_server.admission.fair_share import NO_TENANT, FairSemaphore, Tenant, has_room
-from themis_server.coordinator.admission import AdmissionQueue
+from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.errors import ThemisServerError
 
 A, B, C = [Tenant(name, is_limited=True) for name in "abc"]

@@ -8,7 +8,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.coordinator.saved_queries import BYTES_MAX, check_size
+from themis_server.coordinator.endpoints.saved_queries import BYTES_MAX, check_size
 
 COLUMNS_MAX: Final = 1000
 _CELLS_MAX: Final = 2_000_000

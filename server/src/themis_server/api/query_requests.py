@@ -18,8 +18,8 @@ from themis_server.api.codec import check_integers, decode_body
 from themis_server.api.consistency import MAX_LAG_MS_DEFAULT, level_of
 from themis_server.config import Query as Settings
 from themis_server.coordinator import failures
+from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.shard.read_guard import Consistency

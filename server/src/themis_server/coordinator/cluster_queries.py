@@ -20,12 +20,12 @@ import msgspec
 
 from themis_server import __version__
 from themis_server.coordinator import failures
-from themis_server.coordinator.fragments import FirstBatch
-from themis_server.coordinator.query_access import supervises, visible
-from themis_server.coordinator.query_info import QueryInfo
+from themis_server.coordinator.monitoring.query_access import supervises, visible
+from themis_server.coordinator.monitoring.query_info import QueryInfo
+from themis_server.coordinator.monitoring.slow_statements import SlowStatement, merge_visible
 from themis_server.coordinator.query_manager import Cursor, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.slow_statements import SlowStatement, merge_visible
+from themis_server.coordinator.workers.fragments import FirstBatch
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.request import session
 from themis_server.gateway.routing.cluster_health import ClusterHealth

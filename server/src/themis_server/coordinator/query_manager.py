@@ -17,26 +17,26 @@ from cachetools import LRUCache
 from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
-from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.atomic_requests import serializable, with_snapshot_default
-from themis_server.coordinator.data_service import DataServices, QueryDataService
-from themis_server.coordinator.finished import FinishedQueries
-from themis_server.coordinator.fragments import FragmentRunner
-from themis_server.coordinator.inline import InlineExecutor
-from themis_server.coordinator.inline_store import InlineSources
-from themis_server.coordinator.inline_vectors import InlineVectorSearch
-from themis_server.coordinator.query_access import may_stop, rights_revoked
-from themis_server.coordinator.query_info import TEXT_MAX, QueryInfo, describe
-from themis_server.coordinator.query_metrics import QueryMetrics
-from themis_server.coordinator.query_routing import measure
+from themis_server.coordinator.inline.executor import InlineExecutor
+from themis_server.coordinator.inline.statements import InlineHistory, StatementCache, statement_key
+from themis_server.coordinator.inline.store import InlineSources
+from themis_server.coordinator.inline.time_slice import TimeSlice
+from themis_server.coordinator.inline.vectors import InlineVectorSearch
+from themis_server.coordinator.monitoring.query_access import may_stop, rights_revoked
+from themis_server.coordinator.monitoring.query_info import TEXT_MAX, QueryInfo, describe
+from themis_server.coordinator.monitoring.query_metrics import QueryMetrics
+from themis_server.coordinator.monitoring.slow_log import SlowQueryLog
+from themis_server.coordinator.monitoring.slow_statements import SlowStatements
 from themis_server.coordinator.request import QueryLimits, QueryRequest
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
-from themis_server.coordinator.running_query import QueryServices, RunningQuery
-from themis_server.coordinator.slow_log import SlowQueryLog
-from themis_server.coordinator.slow_statements import SlowStatements
-from themis_server.coordinator.statements import InlineHistory, StatementCache, statement_key
-from themis_server.coordinator.time_slice import TimeSlice
+from themis_server.coordinator.workers.admission import AdmissionQueue
+from themis_server.coordinator.workers.data_service import DataServices, QueryDataService
+from themis_server.coordinator.workers.finished import FinishedQueries
+from themis_server.coordinator.workers.fragments import FragmentRunner
+from themis_server.coordinator.workers.query_routing import measure
+from themis_server.coordinator.workers.running_query import QueryServices, RunningQuery
+from themis_server.coordinator.writes.atomic_requests import serializable, with_snapshot_default
 from themis_server.errors import (
     ErrorCode,
     ThemisServerError,

@@ -14,10 +14,10 @@ import msgspec
 from themis_server._generated import models
 from themis_server.admission.fair_share import Tenant, has_room, release
 from themis_server.config import Files
-from themis_server.coordinator.query_access import rights_revoked
+from themis_server.coordinator.endpoints.saved_queries import require_read_only
+from themis_server.coordinator.monitoring.query_access import rights_revoked
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.saved_queries import require_read_only
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import ChildLauncher
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv

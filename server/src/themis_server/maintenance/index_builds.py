@@ -32,7 +32,7 @@ _IS_FIRST: Final = "is_first"
 
 
 class SearchBuilds(Protocol):
-    """The builds of vector and full-text indexes (`coordinator.search_index_status`)."""
+    """The builds of vector and full-text indexes (`coordinator.endpoints.search_index_status`)."""
 
     def unfinished(self) -> list[tuple[int, int]]:
         """Return the collection id and the number of each index that this node is building."""

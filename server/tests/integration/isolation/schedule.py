@@ -16,7 +16,7 @@ import pytest
 from server.tests.integration.isolation import scripts
 from server.tests.integration.isolation.scripts import GATES, ROWS, Interface, Script, Step
 from themis import AsyncThemisClient
-from themis_server.coordinator.data_service import QueryDataService
+from themis_server.coordinator.workers.data_service import QueryDataService
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery

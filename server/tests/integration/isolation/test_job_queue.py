@@ -9,8 +9,8 @@ from uuid import UUID
 import pytest
 
 from themis import AsyncThemisClient
-from themis_server.coordinator.committer import Committer
-from themis_server.coordinator.inline import InlineExecutor
+from themis_server.coordinator.inline.executor import InlineExecutor
+from themis_server.coordinator.writes.committer import Committer
 from themis_server.gateway.transactions import contender
 from themis_server.shard.lock_queue import LockQueue
 from themis_server.statemachine.command import Mutate

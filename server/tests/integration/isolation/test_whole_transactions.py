@@ -12,8 +12,8 @@ import pytest_asyncio
 
 from server.tests.unit.inprocess import uuid
 from themis import AsyncThemisClient
-from themis_server.coordinator import inline_store
-from themis_server.coordinator.inline import InlineExecutor
+from themis_server.coordinator.inline import store as inline_store
+from themis_server.coordinator.inline.executor import InlineExecutor
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery

@@ -7,8 +7,8 @@ import pytest
 
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Query
+from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 
 OPTIONS = (

@@ -16,10 +16,10 @@ from server.tests.unit.gateway.transactions.test_unique import builder_of
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import QueryOutput, run_query
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.data_service import DataServices, QueryDataService
-from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.spill_quota import SpillQuota
+from themis_server.coordinator.workers.data_service import DataServices, QueryDataService
+from themis_server.coordinator.workers.spill_quota import SpillQuota
+from themis_server.coordinator.writes.locks import LockManager
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.errors import ErrorCode, ThemisServerError

@@ -8,8 +8,8 @@ from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.gateway.ddl.test_collection_changes import commit_truncate
 from server.tests.unit.gateway.references import Shop
 from server.tests.unit.inprocess import refused
-from themis_server.coordinator import committer
-from themis_server.coordinator.data_service import QueryDataService
+from themis_server.coordinator.workers.data_service import QueryDataService
+from themis_server.coordinator.writes import committer
 from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes

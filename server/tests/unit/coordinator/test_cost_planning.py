@@ -133,7 +133,7 @@ async def test_a_selective_query_reads_in_proportion_to_its_result(five, text, r
 )
 async def test_a_limit_after_a_join_stops_the_scans_of_other_nodes(five, text, monkeypatch):
     # These workers read through their node. Give them the first pages of a scan of local files: 25 rows, then 100.
-    monkeypatch.setattr("themis_server.coordinator.data_service._PAGE_ITEMS", 100)
+    monkeypatch.setattr("themis_server.coordinator.workers.data_service._PAGE_ITEMS", 100)
     everything = text.replace("LIMIT 10", f"LIMIT {ORDERS}")
     expected = Counter((await on_one_node(five[0], everything)).rows)
     result = await five[1][4].run(text)

@@ -15,8 +15,8 @@ from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tena
 from server.tests.unit.inprocess import InProcess
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Config
-from themis_server.coordinator.atomic_requests import with_snapshot_default
-from themis_server.coordinator.statements import StatementCache
+from themis_server.coordinator.inline.statements import StatementCache
+from themis_server.coordinator.writes.atomic_requests import with_snapshot_default
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.metadata.catalog.access import UserRecord
 from themis_server.metadata.catalog.records import NamespaceOptions

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 
 import pytest
 
-from server.tests.unit.coordinator.test_data_service import _Worker, put
+from server.tests.unit.coordinator.workers.test_data_service import _Worker, put
 from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.result_cache import ResultCache

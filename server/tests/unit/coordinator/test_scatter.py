@@ -315,7 +315,7 @@ async def test_a_replica_read_asks_few_nodes_and_sees_its_session(five, level):
 @pytest.mark.parametrize("order", ["t.v", "t.v DESC", "t.owner, t.at"])
 async def test_a_sort_by_an_index_merges_the_sorted_fragments(five, order, monkeypatch):
     cluster, nodes, _ = five
-    monkeypatch.setattr("themis_server.coordinator.fragments._BATCH_ROWS", 400)
+    monkeypatch.setattr("themis_server.coordinator.workers.fragments._BATCH_ROWS", 400)
     text = f"FOR t IN tickets SORT {order} RETURN [{order.removesuffix(' DESC')}]"
 
     result = await nodes[4].run(text, rows_max=TICKETS + 1)
@@ -375,7 +375,7 @@ async def test_an_index_read_follows_a_collection_that_was_replaced_unnoticed(fi
 @pytest.mark.parametrize("text", [LAST_TEN, "RETURN DOCUMENT('people', ['p1', 'p2', 'p3'])"])
 async def test_results_larger_than_the_probe_cache_are_still_returned(five, text, monkeypatch):
     cluster, nodes, _ = five
-    monkeypatch.setattr("themis_server.coordinator.inline_scatter._CACHE_BYTES", 16)
+    monkeypatch.setattr("themis_server.coordinator.inline.scatter._CACHE_BYTES", 16)
     monkeypatch.setattr("themis_server.query.engine._PROBE_CACHE_BYTES", 16)
 
     assert (await nodes[4].run(unseen(text)))["results"] == (await on_one_node(cluster, text)).rows

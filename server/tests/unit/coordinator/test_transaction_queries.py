@@ -16,7 +16,7 @@ from server.tests.unit.coordinator.open_transaction import Tx
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.moving import moving
-from themis_server.coordinator.committer import Committer
+from themis_server.coordinator.writes.committer import Committer
 from themis_server.errors import ErrorCode
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery

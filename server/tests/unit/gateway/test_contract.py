@@ -26,8 +26,8 @@ from server.tests.unit.inprocess import SHARDS, colocate, prefix, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
-from themis_server.coordinator.committer import Committer
 from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater
+from themis_server.coordinator.writes.committer import Committer
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.feed.batch import ChangeFilter

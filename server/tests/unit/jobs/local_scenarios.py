@@ -21,9 +21,9 @@ from themis_server.backup.repository import open_repository
 from themis_server.backup.schedule import BackupSchedule
 from themis_server.backup.verification import verify_backups
 from themis_server.coordinator.detached.service import DetachedQueries
+from themis_server.coordinator.endpoints.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
 from themis_server.derived.manifest import SegmentFile
 from themis_server.derived.search_index import Schedule
 from themis_server.derived.search_indexes import KindSettings, SearchIndexes

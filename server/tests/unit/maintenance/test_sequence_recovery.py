@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from server.tests.unit.backup.transfer import back_up, restore
-from server.tests.unit.coordinator.test_document_updates import updater_of
+from server.tests.unit.coordinator.documents.test_document_updates import updater_of
 from server.tests.unit.gateway.references import shop_on_one_node
 from server.tests.unit.inprocess import colocate, refused
 from server.tests.unit.maintenance.test_constraint_recovery import marked, started

@@ -9,8 +9,8 @@ import msgspec
 import pytest
 
 from themis_server.clock import ManualClock
-from themis_server.coordinator.admission import AdmissionQueue
-from themis_server.coordinator.query_metrics import QueryMetrics
+from themis_server.coordinator.monitoring.query_metrics import QueryMetrics
+from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, SPANS, History, Row, step_of
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.sampling import Sampler

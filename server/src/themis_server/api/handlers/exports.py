@@ -20,7 +20,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.coordinator.statements import StatementCache
+from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
 from themis_server.files.messages import WriteCsv, or_default

@@ -15,7 +15,7 @@ from themis_server.api.metering import namespace_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.coordinator.graph_search import GraphSearch
+from themis_server.coordinator.endpoints.graph_search import GraphSearch
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.ddl.graphs import GraphChanges, find_graph

@@ -24,8 +24,8 @@ from themis_server.api.problems import item_error
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.coordinator.index_verifier import IndexVerifier
-from themis_server.coordinator.search_index_status import SearchIndexStatus
+from themis_server.coordinator.endpoints.search_index_status import SearchIndexStatus
+from themis_server.coordinator.workers.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway

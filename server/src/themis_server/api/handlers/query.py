@@ -19,10 +19,10 @@ from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
 from themis_server.coordinator.forwarding import QueryForwarder
-from themis_server.coordinator.query_info import QueryInfo
+from themis_server.coordinator.monitoring.query_info import QueryInfo
+from themis_server.coordinator.monitoring.slow_statements import SlowStatement
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
-from themis_server.coordinator.slow_statements import SlowStatement
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.statemachine.record_pools import KeyOrigin

@@ -16,7 +16,7 @@ from themis_server.api.csv_rows import format_csv
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.coordinator.saved_queries import Result, SavedQueryRunner
+from themis_server.coordinator.endpoints.saved_queries import Result, SavedQueryRunner
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.access import AccessEvent

@@ -13,7 +13,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import check_count, check_integers, decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.coordinator.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
+from themis_server.coordinator.endpoints.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.query.filters.elements import array_matching_of

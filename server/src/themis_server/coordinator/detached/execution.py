@@ -14,8 +14,8 @@ from themis_server.coordinator import failures
 from themis_server.coordinator.detached.job import QueryJobs, job_of, outcome_of, serve_paced
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
 from themis_server.coordinator.detached.stored_rows import StoredRows
-from themis_server.coordinator.query_info import describe
-from themis_server.coordinator.running_query import RunningQuery
+from themis_server.coordinator.monitoring.query_info import describe
+from themis_server.coordinator.workers.running_query import RunningQuery
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.jobs.execution import Execution
 from themis_server.observability.log import get_logger

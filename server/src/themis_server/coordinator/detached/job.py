@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Final
 
 from themis_server.admission.background import as_background
-from themis_server.coordinator.data_service import QueryDataService
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
+from themis_server.coordinator.workers.data_service import QueryDataService
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.in_process import InProcessJobs

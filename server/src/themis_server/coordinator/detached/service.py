@@ -18,14 +18,14 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.cluster_queries import Handler
-from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.execution import DetachedExecution
 from themis_server.coordinator.detached.job import QueryJobs
 from themis_server.coordinator.detached.status import DetachedStatus, StatusRecord
 from themis_server.coordinator.detached.stored_rows import RESULT_BYTES_MAX, StoredRows
-from themis_server.coordinator.query_access import may_read_text, rights_revoked
+from themis_server.coordinator.monitoring.query_access import may_read_text, rights_revoked
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.workers.data_service import DataServices
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, shutting_down
 from themis_server.gateway.documents.commands import digest
 from themis_server.gateway.request.idempotency_keys import former_key, origin_of, query_pool_id

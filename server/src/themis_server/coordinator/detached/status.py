@@ -6,7 +6,7 @@ from typing import Final, Literal, TypeAlias
 
 import msgspec
 
-from themis_server.coordinator.query_info import QueryInfo
+from themis_server.coordinator.monitoring.query_info import QueryInfo
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.transactions.records import Records

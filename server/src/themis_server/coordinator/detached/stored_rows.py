@@ -8,7 +8,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.coordinator.spill_quota import SpillQuota
+from themis_server.coordinator.workers.spill_quota import SpillQuota
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.errors import QueryError
 from themis_server.query.spill.file import SpillFile

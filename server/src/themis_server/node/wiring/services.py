@@ -50,23 +50,23 @@ from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
-from themis_server.coordinator.data_service import DataServices
 from themis_server.coordinator.detached.service import DetachedQueries
 from themis_server.coordinator.documents.runner import DocumentRunner
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.updater import DocumentUpdater
+from themis_server.coordinator.endpoints.generated_queries import GeneratedQueries
+from themis_server.coordinator.endpoints.graph_search import GraphSearch
+from themis_server.coordinator.endpoints.saved_queries import SavedQueryRunner
+from themis_server.coordinator.endpoints.search_index_status import DeclaredIndexes, SearchIndexStatus
+from themis_server.coordinator.endpoints.vector_search import VectorSearch
 from themis_server.coordinator.forwarding import ForwardedQueries, QueryForwarder
-from themis_server.coordinator.generated_queries import GeneratedQueries
-from themis_server.coordinator.graph_search import GraphSearch
-from themis_server.coordinator.index_verifier import IndexVerifier
-from themis_server.coordinator.locks import LockManager
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits
-from themis_server.coordinator.saved_queries import SavedQueryRunner
 from themis_server.coordinator.search.runner import SearchRunner
-from themis_server.coordinator.search_index_status import DeclaredIndexes, SearchIndexStatus
-from themis_server.coordinator.spill_quota import SpillQuota
-from themis_server.coordinator.vector_search import VectorSearch
+from themis_server.coordinator.workers.data_service import DataServices
+from themis_server.coordinator.workers.index_verifier import IndexVerifier
+from themis_server.coordinator.workers.spill_quota import SpillQuota
+from themis_server.coordinator.writes.locks import LockManager
 from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import KindSettings, SearchIndexes

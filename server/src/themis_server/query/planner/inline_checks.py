@@ -1,6 +1,6 @@
 """Makes a plan safe to run on the node's event loop.
 
-A timer interrupts a query between two Python instructions (`coordinator.time_slice`), but not within one call of native
+A timer interrupts a query between two Python instructions (`coordinator.inline`), but not within one call of native
 code. Those calls are short if their arguments are small. Values share their parts, so a few cheap steps could build one
 that takes minutes to encode; sizes are therefore checked wherever they can multiply.
 """

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
-from themis_server.coordinator.committer import Committer
+from themis_server.coordinator.writes.committer import Committer
 from themis_server.errors import ErrorCode
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.reads.read_session import query_collection

@@ -13,8 +13,8 @@ from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.store_suite import take_events
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import SystemClock
-from themis_server.coordinator.graph_search import GraphSearch
-from themis_server.coordinator.vector_search import VectorSearch
+from themis_server.coordinator.endpoints.graph_search import GraphSearch
+from themis_server.coordinator.endpoints.vector_search import VectorSearch
 from themis_server.errors import ErrorCode
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.facade import Gateway
