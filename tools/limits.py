@@ -70,7 +70,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("request body beyond the documents", "api.call:_TRANSACTION_OVERHEAD_BYTES", "bytes"),
         Limit("documents and ranges that queries validate one by one", "query.commit.reads:READS_MAX"),
         Limit("statements of a script", "query.parser.scripts:STATEMENTS_MAX"),
-        Limit("open read-only transactions", "shard.snapshot_views:PINS_MAX"),
+        Limit("open read-only transactions", "shard.snapshots.views:PINS_MAX"),
         Limit("time that a read waits for an unfinished transaction", "shard.replica:INTENT_WAIT_S", "s"),
     ),
     "Queries": (
@@ -86,7 +86,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("running queries of a node; others wait", "query.running_max"),
         Limit("waiting queries of a node", "query.waiting_max"),
         Limit("open cursors of a node", "query.cursors_max"),
-        Limit("open snapshots of snapshot reads and backups", "shard.snapshot_views:VIEWS_MAX"),
+        Limit("open snapshots of snapshot reads and backups", "shard.snapshots.views:VIEWS_MAX"),
         Limit("rows of one response; a cursor has the rest", "QueryRequest/batch_size/maximum"),
         Limit("idle time of a cursor (`idle_ttl_s`)", "QueryOptions/idle_ttl_s/maximum", "s"),
         Limit("nested brackets; a subquery counts twice", "query.parser.token_stream:NESTING_MAX", "levels"),

@@ -78,7 +78,7 @@ PATHS: Final = (
     _probe("query forwarding", "coordinator.forwarding:QueryForwarder._forward", "by_key", "forwarded"),
     _probe("inline scatter-gather", "coordinator.inline.scatter:evaluate_in_rounds", "by_value", "partial"),
     _probe("remote index read", "query.scatter.store:ScatterStore.index_scan", "by_index", "partial"),
-    _probe("remote top-k", "shard.probe_reader:ProbeReader._first", "top_by_index", "partial"),
+    _probe("remote top-k", "shard.reads.probe_reader:ProbeReader._first", "top_by_index", "partial"),
     _probe("distributed search", "query.distributed.searches:ClusterSearch._search", "best_texts", "partial"),
     _probe("edges by scan", "query.graph.edges:ScannedEdges.neighbors", "traversal"),
     _probe("edges by index", "query.graph.indexed_edges:IndexedEdges.neighbors", "traversal"),
@@ -170,7 +170,7 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "unclaimed-values": {"themis_server.gateway.transactions.unique.constraint:_Ledger.apply": []},
     "forgotten-children": {"themis_server.metadata.catalog.foreign_keys:ForeignKeys.referring_to": []},
     "applied-twice": {"themis_server.gateway.transactions.service:_identity": None},
-    "silent-feed": {"themis_server.shard.feed_reads:_item": None},
+    "silent-feed": {"themis_server.shard.reads.feed:_item": None},
     "moving-snapshot": {
         "themis_server.api.consistency:level_of": 0,
         "themis_server.query.planning:reads_several": False,  # or a single node shows one state at any level

@@ -26,7 +26,7 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "maintenance.routed_indexes.builder": {"STEP_DOCUMENTS": 5},
     "maintenance.routed_indexes.loader": {"DOCUMENTS_MIN": 100, "SHARD_DOCUMENTS_MIN": 1},
     "maintenance.routed_indexes.targets": {"_STEP_VALUES": 4},
-    "shard.schema_validation": {"_ENTITIES": 3},
+    "shard.background.schema_validation": {"_ENTITIES": 3},
     "query.writes.write_log": {"BATCH_MAX": 3},
     "query.writes.journal": {"_BATCHES_MAX": 3},
     "query.writes.large_documents": {"REPLACED_BYTES_MAX": 4096},
@@ -49,7 +49,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "gateway.feed.reader": {"_SHARE_ITEMS_MIN": 1},
     "gateway.reads.scan": {"_SHARE_ITEMS_MIN": 1},
     "gateway.snapshots.snapshot": {"_PAGE_ITEMS": 3},
-    "shard.feed_reads": {"_EVENTS_MAX": 9},
+    "shard.reads.feed": {"_EVENTS_MAX": 9},
     "query.codegen.joins": {"_PARTITIONED_MIN": 5},
     "query.cost.memberships": {"_DOCUMENTS_MIN": 5},
     "query.execution.aggregation": {"_ROWS_MAX": 12, "_BUFFER_MIN": 2, "_BUFFER_MAX": 4},
@@ -81,7 +81,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     },
     "indexes.secondary.ordered": {"_BATCH_MAX": 8, "_TIES_MAX": 5, "_SHORT_TIE": 1},
     "query.scatter.store": {"MATCHES_ALWAYS_ALLOWED": 5, "_MISSES_MAX": 6, "_STREAMED_MAX": 4, "_FIRST_PAGE": 2},
-    "shard.probe_reader": {"DOCUMENTS_MAX": 6, "_ENTRIES_MAX": 9, "_DEVIATIONS": 0, "_SCANNED_MAX": 8},
+    "shard.reads.probe_reader": {"DOCUMENTS_MAX": 6, "_ENTRIES_MAX": 9, "_DEVIATIONS": 0, "_SCANNED_MAX": 8},
     "worker.store": {"_FETCH_BATCH": 3, "_SPANS_MAX": 2},
 }
 CONSTANTS: Final = {f"themis_server.{module}": values for module, values in {**_WRITES, **_READS}.items()}

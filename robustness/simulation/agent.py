@@ -22,9 +22,9 @@ from themis_server.metadata.topology.model import KEY, NODES, Node, NodeReport, 
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
-from themis_server.shard import changefeed, rules
+from themis_server.shard.background import changefeed, rules
+from themis_server.shard.background.size_backfill import SizeBackfill
 from themis_server.shard.errors import Reason, Rejected
-from themis_server.shard.size_backfill import SizeBackfill
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import Result, TransactionResult
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP

@@ -48,7 +48,7 @@ from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, Ra
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord
 from themis_server.metadata.topology.model import shard_id
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay

@@ -36,7 +36,7 @@ from themis_server.peer.errors import PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.local import LocalHost
 from themis_server.shard.service import handlers
-from themis_server.shard.snapshot_views import SnapshotViews
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine.command import Commit, StepResult, StepStatus, TransactionCommand
 
 if TYPE_CHECKING:

@@ -29,10 +29,10 @@ from themis_server.replication.log import Log
 from themis_server.replication.outcome import Busy, Completion, Proposal
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.work import DriverLimits, Work
-from themis_server.shard.confirmation import TERMS, LeaderConfirmer
+from themis_server.shard.consistency.confirmation import TERMS, LeaderConfirmer
+from themis_server.shard.consistency.read_guard import Level
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.pending import PendingRequests
-from themis_server.shard.read_guard import Level
+from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Locked, Result

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 
 from robustness.simulation.invariants import require
 from themis_server.replication.views import GroupView
-from themis_server.shard.barriers import Failures
-from themis_server.shard.leadership import current_terms, is_confirmed, leader_claim
-from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.consistency.barriers import Failures
+from themis_server.shard.consistency.leadership import current_terms, is_confirmed, leader_claim
+from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.storage.keys import METADATA_GROUP
 
 if TYPE_CHECKING:

@@ -92,7 +92,7 @@
 - name: stale lease
   about: A leader serves by its lease without looking at the clock.
   changes:
-    - function: themis_server.shard.read_guard:check_read
+    - function: themis_server.shard.consistency.read_guard:check_read
       old: leased = view.lease_until_s > now_s
       new: leased = view.lease_until_s > 0
   caught_by: [strong reads are linearizable, reads meet their reported lag]
@@ -101,7 +101,7 @@
 - name: read without a barrier
   about: Whoever believes that it leads serves strong reads.
   changes:
-    - function: themis_server.shard.read_guard:check_read
+    - function: themis_server.shard.consistency.read_guard:check_read
       old: 'if not before.confirmed and (not leased'
       new: 'if not before.confirmed and not view.is_leader and (not leased'
   caught_by: [strong reads are linearizable, reads meet their reported lag]
@@ -197,7 +197,7 @@
 - name: claim confirmed by a later term
   about: Voters that have elected another leader confirm the old one.
   changes:
-    - function: themis_server.shard.leadership:is_confirmed
+    - function: themis_server.shard.consistency.leadership:is_confirmed
       old: '.get(group) == claim.term'
       new: '.get(group, 0) >= claim.term'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -217,7 +217,7 @@
 - name: silence confirms a leader
   about: A voter that does not answer counts as being in the leader's term.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
+    - function: themis_server.shard.consistency.confirmation:LeaderConfirmer._on_answer
       old: 'self._terms_in(peer, response)'
       new: 'self._terms_in(peer, response) or check.terms[self._me]'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -227,7 +227,7 @@
 - name: terms of an earlier barrier
   about: A leader reuses the terms that a voter reported before the read began.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
+    - function: themis_server.shard.consistency.confirmation:LeaderConfirmer._on_answer
       old: 'self._terms_in(peer, response)'
       new: 'vars(self).setdefault(str((peer, *check.undecided)), self._terms_in(peer, response))'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -237,7 +237,7 @@
 - name: one voter confirms a leader
   about: A leader of five voters goes on after the first answer.
   changes:
-    - function: themis_server.shard.confirmation:LeaderConfirmer._on_answer
+    - function: themis_server.shard.consistency.confirmation:LeaderConfirmer._on_answer
       old: 'not is_confirmed(group, leadership, check.terms)'
       new: 'check.terms[peer].get(group) != leadership.term'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -247,7 +247,7 @@
 - name: barrier ends with its first group
   about: A read of several groups goes on when one of them is confirmed.
   changes:
-    - function: themis_server.shard.barriers:NodeBarrier._complete
+    - function: themis_server.shard.consistency.barriers:NodeBarrier._complete
       old: 'if not unconfirmed and not batch.failures:'
       new: 'if not unconfirmed.issuperset(groups) and not batch.failures:'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -257,7 +257,7 @@
 - name: read joins a barrier in flight
   about: A read shares a barrier that began before it.
   changes:
-    - function: themis_server.shard.barriers:NodeBarrier.join_then
+    - function: themis_server.shard.consistency.barriers:NodeBarrier.join_then
       old: 'self._loop.create_future(), self._next'
       new: 'self._loop.create_future(), next((b for b in self._in_flight if b.unconfirmed >= {*groups}), self._next)'
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
@@ -277,7 +277,7 @@
 - name: read from a removed replica
   about: A replica goes on to serve reads when it is no member any more.
   changes:
-    - function: themis_server.shard.read_guard:is_state_intact
+    - function: themis_server.shard.consistency.read_guard:is_state_intact
       old: not installs & 1 and not view.removed
       new: not installs & 1
   caught_by: [removed replicas never serve]
@@ -286,7 +286,7 @@
 - name: read in the middle of an installation
   about: A replica serves reads while a snapshot takes the place of its state.
   changes:
-    - function: themis_server.shard.read_guard:is_state_intact
+    - function: themis_server.shard.consistency.read_guard:is_state_intact
       old: return view.installs == installs and not installs & 1 and not view.removed
       new: return not view.removed
   caught_by: [partial state is never served, reads return what was written, session reads are monotonic]
@@ -295,7 +295,7 @@
 - name: bounded read that lies about its lag
   about: A follower says that it lags not at all.
   changes:
-    - function: themis_server.shard.read_guard:lag_between
+    - function: themis_server.shard.consistency.read_guard:lag_between
       old: return max(math.ceil((now_s - fresh_at_s) * _MS_PER_S), 0)
       new: return 0
   caught_by: [reads meet their reported lag]
@@ -303,7 +303,7 @@
 - name: session ignored
   about: A replica serves a reader who has seen more than it has.
   changes:
-    - function: themis_server.shard.read_guard:check_read
+    - function: themis_server.shard.consistency.read_guard:check_read
       old: 'if before.version < need.version:'
       new: 'if before.version < 0:'
   caught_by: [session reads are monotonic]
@@ -400,7 +400,7 @@
 - name: strong reads ignore intents
   about: A read misses an acknowledged transaction whose intent is not resolved yet.
   changes:
-    - function: themis_server.shard.read_guard:blocking_intents
+    - function: themis_server.shard.consistency.read_guard:blocking_intents
       old: need.level != Level.EVENTUAL or
       new: not need.entity_keys or need.level == Level.EVENTUAL and
   caught_by: [the history is strictly serializable]
@@ -409,7 +409,7 @@
 - name: sessions ignore intents
   about: An eventual read misses a transaction of its own session.
   changes:
-    - function: themis_server.shard.read_guard:blocking_intents
+    - function: themis_server.shard.consistency.read_guard:blocking_intents
       old: one.version <= need.version
       new: "False"
   caught_by: [a session sees its transaction]
@@ -615,7 +615,7 @@
 - name: former owner serves reads
   about: A shard answers for a key that it has released.
   changes:
-    - function: themis_server.shard.read_guard:check_read
+    - function: themis_server.shard.consistency.read_guard:check_read
       old: "need.ranges_since and"
       new: "False and"
   caught_by: [only its owner serves a key, a scan returns the shard's own rows]

@@ -47,17 +47,17 @@ from themis_server.replication.group import Completion, Group, Proposal, RaftTim
 from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.ports import Transport
-from themis_server.shard import rules
+from themis_server.shard.background import rules
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, ReadRequirement
 from themis_server.shard.ingestion.context import IngestionContext, IngestionLimits
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.local import LocalHost
-from themis_server.shard.pending import PendingRequests
-from themis_server.shard.read_guard import STRONG, Consistency, ReadRequirement
+from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.remote import Calls
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.service import Handler, handlers
-from themis_server.shard.snapshot_views import SnapshotViews
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import BackfillIndex
 from themis_server.statemachine.data import DataMachine

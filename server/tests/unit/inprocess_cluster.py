@@ -27,7 +27,7 @@ from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.driver import DriverLimits
 from themis_server.replication.group import RaftTiming
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.consistency.read_guard import STRONG, Consistency
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

@@ -17,7 +17,7 @@ from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog.records import CollectionOptions
-from themis_server.shard.point_compaction import PointCompactor
+from themis_server.shard.background.point_compaction import PointCompactor
 from themis_server.timeseries import percentiles, reading, windows
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json

@@ -9,7 +9,7 @@ from themis_server.api.call import Call, QueryValue
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.gateway.request.provenance import Provenance, ServedBy
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 
 MAX_LAG_MS_DEFAULT: Final = 5000
 

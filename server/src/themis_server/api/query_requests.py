@@ -22,7 +22,7 @@ from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
-from themis_server.shard.read_guard import Consistency
+from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.storage.attributes import is_ordinary_document
 from themis_server.worker.offload import OffloadLimitError, offload
 

@@ -24,7 +24,7 @@ from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.metadata.catalog.records import FULLTEXT, VECTOR
 from themis_server.metadata.topology import releases
 from themis_server.query.indexing.expressions import inputs_of
-from themis_server.shard.ttl import TTL
+from themis_server.shard.background.ttl import TTL
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ID_BYTES: Final = 8

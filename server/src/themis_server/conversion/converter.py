@@ -23,7 +23,7 @@ from themis_server.metadata.catalog.keys import collection_key, indexes_key, sch
 from themis_server.metadata.catalog.records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
 from themis_server.metadata.ddl import change_logs, indexes
 from themis_server.metadata.stores.protocol import Delete, Put
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.change_log import ORIGIN
 from themis_server.timeseries.rows import SERIES_MODEL
 

@@ -33,7 +33,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
-from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
+from themis_server.shard.consistency.read_guard import Consistency, Level, SnapshotRef
 
 NEXT: Final = "query.next"
 CLOSE: Final = "query.close"

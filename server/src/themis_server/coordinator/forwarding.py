@@ -34,7 +34,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
-from themis_server.shard.read_guard import Level
+from themis_server.shard.consistency.read_guard import Level
 
 T = TypeVar("T")
 

@@ -55,7 +55,7 @@ from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
-from themis_server.shard.snapshot_views import VIEWS_MAX
+from themis_server.shard.snapshots.views import VIEWS_MAX
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import LanguageDescription, Rows
 from themis_server.worker.pool import WorkerPool

@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.record_pools import KeyOrigin
 
 _WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)

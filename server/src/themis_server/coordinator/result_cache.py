@@ -23,7 +23,7 @@ from themis_server.gateway.request.collection_usage import usage_of
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.planner.data_access import AccessPattern
-from themis_server.shard.read_guard import is_strong
+from themis_server.shard.consistency.read_guard import is_strong
 from themis_server.worker.messages import Rows
 
 RUNTIME_MIN_S: Final = 0.002

@@ -67,8 +67,8 @@ from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.ddl.cascades import CascadeRecords
 from themis_server.security.rights import NOBODY, Principal
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.read_guard import STRONG, Consistency, Level, is_strong
 
 
 class Gateway:

@@ -9,8 +9,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.dispatcher import Dispatcher, Job, Operation
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import Reason, Rejected, damaged
-from themis_server.shard.host import ShardHost
-from themis_server.shard.wire import ChangePart, ChangeResult, Failure, ShardRequest
+from themis_server.shard.protocol.host import ShardHost
+from themis_server.shard.protocol.wire import ChangePart, ChangeResult, Failure, ShardRequest
 from themis_server.statemachine.command import TransactionResult
 
 _PAUSE_S: Final = 0.02

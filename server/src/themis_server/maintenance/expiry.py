@@ -29,7 +29,7 @@ _log: Final = get_logger(__name__).limited(burst=3, interval_s=60.0)
 
 
 class ExpiryWriter:
-    """Writes for `shard.ttl.TtlSweeper`. Event loop only."""
+    """Writes for `shard.background.ttl.TtlSweeper`. Event loop only."""
 
     def __init__(self, gateway: Gateway, clock: Clock, refused: Counter) -> None:
         self._gateway = gateway

@@ -23,7 +23,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
-from themis_server.shard.index_build import IndexBuilder
+from themis_server.shard.background.index_build import IndexBuilder
 
 _PARALLEL_MAX: Final = 4
 """A step mostly waits for round trips and commits, which concurrent steps share."""

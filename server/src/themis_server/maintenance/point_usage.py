@@ -17,7 +17,7 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.metadata.topology.model import shard_id
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.shard import point_sizes
+from themis_server.shard.reads import point_sizes
 from themis_server.storage.engine import EngineError, ReadView
 
 POINTS: Final = "node.points"

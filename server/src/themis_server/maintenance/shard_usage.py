@@ -24,8 +24,8 @@ from themis_server.metadata.rebalance.tenants import Measurement
 from themis_server.metadata.topology.model import Topology
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.wire import COLLECTIONS_MAX
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import COLLECTIONS_MAX
 from themis_server.storage.placement import slot_key, slot_of
 from themis_server.timeseries.rows import SERIES_MODEL
 

@@ -12,9 +12,9 @@ from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.schema_validation import SchemaScanner
-from themis_server.shard.wire import CountResult
+from themis_server.shard.background.schema_validation import SchemaScanner
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import CountResult
 
 _PARALLEL_MAX: Final = 4
 _MEASURE_EVERY_S: Final = 1.0

@@ -88,7 +88,8 @@ from themis_server.observability.looplag import PeriodicTask
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.log import Log
 from themis_server.security.default_tls import with_defaults
-from themis_server.shard import rules, service
+from themis_server.shard import service
+from themis_server.shard.background import rules
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 from themis_server.statemachine.command import UnreadableEntry

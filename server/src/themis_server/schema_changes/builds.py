@@ -21,7 +21,7 @@ from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.records import ChangeRecords, put_indexes
 from themis_server.schema_changes.validation import KEYS_MAX
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 
 
 class IndexBuilds:

@@ -23,7 +23,7 @@ from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.records import ChangeRecords, put_indexes
 from themis_server.schema_changes.request import describe
 from themis_server.schema_changes.validation import Validation
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 
 IDLE_MAX_S: Final = 3600.0
 """After this long without a write, the client of a loading change counts as lost."""

@@ -32,7 +32,7 @@ from themis_server.metadata.catalog.schema_changes import (
 from themis_server.metadata.catalog.staged_schemas import Row, judge
 from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.screening import doubtful
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 from themis_server.storage.placement import placement_key

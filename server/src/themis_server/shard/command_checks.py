@@ -11,7 +11,7 @@ import orjson
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary import layouts
-from themis_server.shard import points
+from themis_server.shard.reads import points
 from themis_server.statemachine import change_log, idempotency, move_rows
 from themis_server.statemachine.command import (
     APPEND,

@@ -15,19 +15,13 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
 from themis_server.metadata.topology.model import TopologyView, group_name
-from themis_server.shard import feed_reads, log_reads, new_points, points
-from themis_server.shard.barriers import wait_for_barriers
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
+from themis_server.shard.consistency.barriers import wait_for_barriers
+from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
 from themis_server.shard.errors import Reason, Rejected, damaged
-from themis_server.shard.long_scans import ViewReader
-from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
-from themis_server.shard.replica import Replica, barrier_timeout_s
-from themis_server.shard.replicas import Replicas
-from themis_server.shard.scatter import ScatterServer, owned_pages, read_parts
-from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
-from themis_server.shard.snapshot_views import SnapshotViews
-from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
-from themis_server.shard.wire import (
+from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
+from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
+from themis_server.shard.protocol.wire import (
     ENTITY_KEY_BYTES,
     ChangePart,
     ChangeResult,
@@ -58,6 +52,14 @@ from themis_server.shard.wire import (
     WriteResult,
     add_lag,
 )
+from themis_server.shard.reads import change_logs as log_reads
+from themis_server.shard.reads import feed as feed_reads
+from themis_server.shard.reads import new_points, points
+from themis_server.shard.reads.long_scans import ViewReader
+from themis_server.shard.reads.scatter import ScatterServer, owned_pages, read_parts
+from themis_server.shard.replica import Replica, barrier_timeout_s
+from themis_server.shard.replicas import Replicas
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
     KeyReused,

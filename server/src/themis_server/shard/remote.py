@@ -11,9 +11,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import ResponseLost, unreachable
-from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
-from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
-from themis_server.shard.wire import (
+from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
+from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
+from themis_server.shard.protocol.wire import (
     ChangePart,
     ChangeResult,
     CountPart,

@@ -13,13 +13,10 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
-from themis_server.shard.barriers import Failures, wait_for_barriers
 from themis_server.shard.block_versions import BlockVersions
-from themis_server.shard.errors import Reason, Rejected, damaged
-from themis_server.shard.leadership import is_confirmed, leader_claim
-from themis_server.shard.lock_queue import LockQueue
-from themis_server.shard.pending import PendingRequests
-from themis_server.shard.read_guard import (
+from themis_server.shard.consistency.barriers import Failures, wait_for_barriers
+from themis_server.shard.consistency.leadership import is_confirmed, leader_claim
+from themis_server.shard.consistency.read_guard import (
     Level,
     ReadGrant,
     ReadRequirement,
@@ -31,8 +28,11 @@ from themis_server.shard.read_guard import (
     lag_between,
     role_of,
 )
-from themis_server.shard.read_only_vote import ReadOnlyVoter
-from themis_server.shard.wire import ENTITY_KEY_BYTES, ReferenceReport, SchemaReport
+from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.proposals.lock_queue import LockQueue
+from themis_server.shard.proposals.pending import PendingRequests
+from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
+from themis_server.shard.protocol.wire import ENTITY_KEY_BYTES, ReferenceReport, SchemaReport
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
@@ -83,7 +83,7 @@ class ValidationReports(NamedTuple):
 
     epoch: int
     schemas: dict[int, SchemaReport]
-    """By collection (see `shard.schema_validation`)."""
+    """By collection (see `shard.background.schema_validation`)."""
     references: dict[tuple[int, int], ReferenceReport]
     """By collection and revision (see `gateway.transactions.foreign_keys.validation`)."""
     scanned: dict[int, dict[int, int]]

@@ -10,7 +10,24 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
-from themis_server.shard.host import ShardHost
+from themis_server.shard.protocol.host import ShardHost
+from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest
+from themis_server.shard.protocol.snapshot_wire import SnapshotStep
+from themis_server.shard.protocol.wire import (
+    ChangePart,
+    CountPart,
+    DropPart,
+    FeedPart,
+    LookupPart,
+    MutatePart,
+    PagePart,
+    PointsPart,
+    ReadPart,
+    ShardRequest,
+    ShardResponse,
+    WatchPart,
+    encode,
+)
 from themis_server.shard.remote import (
     CHANGE,
     COUNT,
@@ -27,23 +44,6 @@ from themis_server.shard.remote import (
     SNAPSHOT,
     TRANSACT,
     WATCH,
-)
-from themis_server.shard.scatter_wire import ProbePart, ScatterRequest
-from themis_server.shard.snapshot_wire import SnapshotStep
-from themis_server.shard.wire import (
-    ChangePart,
-    CountPart,
-    DropPart,
-    FeedPart,
-    LookupPart,
-    MutatePart,
-    PagePart,
-    PointsPart,
-    ReadPart,
-    ShardRequest,
-    ShardResponse,
-    WatchPart,
-    encode,
 )
 
 T = TypeVar("T")

@@ -250,7 +250,7 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
     holds_locks: bool = True
     """Whether the transaction may hold other locks while this command waits."""
     needs_locks: bool = True
-    """If not, it has only index ranges, and the leader may answer it without an intent (see `shard.read_only_vote`)."""
+    """If not, it has only index ranges, and the leader may answer it without an intent (see `read_only_vote`)."""
     is_announcement: bool = False
     """Whether the `Commit` will repeat its writes and discard the intent, so that no read need wait for it."""
 

@@ -21,7 +21,7 @@ from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica
-from themis_server.shard.lock_queue import LockQueue
+from themis_server.shard.proposals.lock_queue import LockQueue
 
 _gate_numbers = itertools.count()
 

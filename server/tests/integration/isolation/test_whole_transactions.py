@@ -17,8 +17,9 @@ from themis_server.coordinator.inline.executor import InlineExecutor
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
-from themis_server.shard import replica, snapshot_views
+from themis_server.shard import replica
 from themis_server.shard.node_guard import NodeGuard
+from themis_server.shard.snapshots import views as snapshot_views
 from themis_server.statemachine.command import Resolve
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

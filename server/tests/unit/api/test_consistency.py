@@ -15,7 +15,7 @@ from themis_server.api.consistency import (
 from themis_server.api.problems import problem
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found
 from themis_server.gateway.request.provenance import Provenance, ServedBy
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 
 
 class FakeCall:

@@ -121,7 +121,7 @@ async def test_a_rollback_that_loses_only_points_begins_another_history(reposito
 async def test_shards_that_lose_writes_begin_another_history_though_the_metadata_survives(
     repository: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("themis_server.shard.snapshot_views._EVENTS_MAX", 2)
+    monkeypatch.setattr("themis_server.shard.snapshots.views._EVENTS_MAX", 2)
 
     async def append_everywhere(node: SeriesNode) -> None:
         for host in range(24):
@@ -166,7 +166,9 @@ async def test_a_cluster_with_a_full_disk_is_backed_up(monkeypatch: pytest.Monke
         await put(node, 1)
         first = await back_up(node, repository)
         node.pending.write_rejection = lambda: disk_full(0, 1)
-        monkeypatch.setattr("themis_server.shard.pending.may_use_reserve", lambda *_, **__: False)  # none is left
+        monkeypatch.setattr(
+            "themis_server.shard.proposals.pending.may_use_reserve", lambda *_, **__: False
+        )  # none is left
         second = await back_up(node, repository)
     assert second.lineage is None
     assert _histories(repository) == [_ids(first, second)]

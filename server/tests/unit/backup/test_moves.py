@@ -28,8 +28,8 @@ from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.maintenance.moves.salvage import salvage
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace, Topology, shard_id
-from themis_server.shard.read_guard import STRONG, Consistency
-from themis_server.shard.snapshot_wire import Hold, SnapshotResult, SnapshotStep
+from themis_server.shard.consistency.read_guard import STRONG, Consistency
+from themis_server.shard.protocol.snapshot_wire import Hold, SnapshotResult, SnapshotStep
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.hash_ranges import HashRanges

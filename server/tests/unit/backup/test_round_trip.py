@@ -35,7 +35,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import NamespaceOptions
-from themis_server.shard import changefeed
+from themis_server.shard.background import changefeed
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import values
 

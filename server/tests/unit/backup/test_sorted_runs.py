@@ -22,8 +22,8 @@ from themis_server.errors import ErrorCode, not_ready
 from themis_server.gateway.loading.run_loader import RunLoader
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine.command import SetIndexes, WriteOp, encode_command
 from themis_server.statemachine.indexes import PROVISIONAL
 from themis_server.statemachine.move_commands import BeginMove

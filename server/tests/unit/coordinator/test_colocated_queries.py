@@ -22,7 +22,7 @@ from themis_server.gateway.request.collection_usage import CollectionUsage, trac
 from themis_server.metadata.catalog.access import UserRecord
 from themis_server.metadata.catalog.records import Quota
 from themis_server.security.rights import NOBODY, Grant, Principal
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

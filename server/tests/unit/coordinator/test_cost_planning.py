@@ -60,7 +60,7 @@ async def five(tmp_path_factory):
         with pytest.MonkeyPatch.context() as patch:  # a slow machine must not add rounds
             patch.setattr(scatter, "_TIMEOUT_S", 30)
             patch.setattr(scatter, "_REPLICA_TIMEOUT_S", 30)
-            patch.setattr("themis_server.shard.scatter.BARRIER_WAIT_S", 30)
+            patch.setattr("themis_server.shard.reads.scatter.BARRIER_WAIT_S", 30)
             yield cluster, nodes, database
 
 

@@ -20,7 +20,7 @@ from themis_server._generated.names import key_of
 from themis_server.gateway.lookups.copy_reads import CopyReader
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.routing.trace import untraced
-from themis_server.shard.schema_validation import SchemaScanner
+from themis_server.shard.background.schema_validation import SchemaScanner
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.slow]
 

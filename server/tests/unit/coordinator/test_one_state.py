@@ -21,7 +21,7 @@ from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.metadata.catalog.access import UserRecord
 from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.security.rights import Grant, Principal
-from themis_server.shard import snapshot_views
+from themis_server.shard.snapshots import views as snapshot_views
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

@@ -36,7 +36,7 @@ async def shop(request, tmp_path_factory):
         with pytest.MonkeyPatch.context() as patch:  # a slow machine must not add rounds
             patch.setattr(scatter, "_TIMEOUT_S", 30)
             patch.setattr(scatter, "_REPLICA_TIMEOUT_S", 30)
-            patch.setattr("themis_server.shard.scatter.BARRIER_WAIT_S", 30)
+            patch.setattr("themis_server.shard.reads.scatter.BARRIER_WAIT_S", 30)
             yield request.param, cluster, nodes
 
 

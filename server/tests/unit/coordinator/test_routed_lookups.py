@@ -20,8 +20,8 @@ from themis_server.gateway.request import session
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.indexes.secondary.routes import routing_key
-from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.schema_validation import SchemaScanner
+from themis_server.shard.background.schema_validation import SchemaScanner
+from themis_server.shard.consistency.read_guard import Consistency, Level
 
 pytestmark = pytest.mark.medium
 

@@ -22,8 +22,8 @@ from themis_server.gateway.shards import scatter
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.shard import probe_reader
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
+from themis_server.shard.reads import probe_reader
 from themis_server.worker.snapshot import Snapshot
 from themis_server.worker.store import NodeStore
 
@@ -86,7 +86,7 @@ async def five(tmp_path_factory):
         with pytest.MonkeyPatch.context() as patch:  # a slow machine must not add rounds
             patch.setattr(scatter, "_TIMEOUT_S", 30)
             patch.setattr(scatter, "_REPLICA_TIMEOUT_S", 30)
-            patch.setattr("themis_server.shard.scatter.BARRIER_WAIT_S", 30)
+            patch.setattr("themis_server.shard.reads.scatter.BARRIER_WAIT_S", 30)
             yield cluster, nodes, database
 
 

@@ -14,8 +14,8 @@ from themis_server.errors import data_damaged, lock_timeout
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.security.rights import NOBODY
-from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.snapshot_views import SnapshotViews
+from themis_server.shard.consistency.read_guard import Consistency, Level
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.worker.pool import WorkerPool
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]

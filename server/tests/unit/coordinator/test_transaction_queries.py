@@ -34,7 +34,8 @@ from themis_server.query.store import Store
 from themis_server.query.transactions import overlay
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.security.rights import Grant, Principal
-from themis_server.shard import lock_queue, snapshot_views
+from themis_server.shard.proposals import lock_queue
+from themis_server.shard.snapshots import views as snapshot_views
 from themis_server.statemachine.command import WriteOp
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]

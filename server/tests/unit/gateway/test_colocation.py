@@ -22,8 +22,8 @@ from themis_server.maintenance.verify.scan import Scan
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.ttl import TtlSweeper
+from themis_server.shard.background.ttl import TtlSweeper
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.storage import keys
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import slot_text

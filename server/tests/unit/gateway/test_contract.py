@@ -53,8 +53,8 @@ from themis_server.metadata.catalog.collection_ids import IdAllocator
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.update_operators import parse_changes
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.scatter import LocalReader
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.reads.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership

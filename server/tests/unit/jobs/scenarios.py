@@ -83,7 +83,7 @@ class Scenario:
 
 class LocalIndex(Scenario):
     kind = "index_build"
-    thresholds: ClassVar = {"shard.step_sizes._INITIAL_SIZE": 1}
+    thresholds: ClassVar = {"shard.background.step_sizes._INITIAL_SIZE": 1}
 
     async def begin(self, world):
         await super().begin(world)
@@ -130,7 +130,10 @@ class LoadedIndex(UniqueIndex):
 
 class SchemaValidation(Scenario):
     kind, can_cancel = "validation", False
-    thresholds: ClassVar = {"shard.schema_validation._ENTITIES": 1, "node.wiring.shard_jobs._SCAN_PAUSE_MIN_S": 0.3}
+    thresholds: ClassVar = {
+        "shard.background.schema_validation._ENTITIES": 1,
+        "node.wiring.shard_jobs._SCAN_PAUSE_MIN_S": 0.3,
+    }
 
     async def begin(self, world):
         await super().begin(world)

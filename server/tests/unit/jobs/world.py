@@ -12,7 +12,7 @@ from server.tests.unit.conversion.converting import Tenant
 from themis_server.clock import ManualClock
 from themis_server.node.tasks import cancel_all, run_forever
 from themis_server.node.wiring.shard_jobs import build_shard_jobs
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.step_sizes import StepSizes
 
 _COMMIT_S = 0.05
 _TURN_S = 0.00001

@@ -24,7 +24,7 @@ from themis_server.maintenance.downsampling import rules
 from themis_server.maintenance.downsampling.progress import load_progress
 from themis_server.maintenance.downsampling.run import DOUBT_MS, RuleRun
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.shard import new_points
+from themis_server.shard.reads import new_points
 from themis_server.timeseries import ranges
 
 pytestmark = pytest.mark.medium

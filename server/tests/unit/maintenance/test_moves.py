@@ -18,7 +18,7 @@ from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata.topology import moves
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine import moves as participant
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import WriteOp

@@ -7,7 +7,8 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.maintenance.shard_reaper import ShardReaper
-from themis_server.shard import changefeed, replica
+from themis_server.shard import replica
+from themis_server.shard.background import changefeed
 
 
 class Changes:

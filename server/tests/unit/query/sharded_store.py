@@ -10,7 +10,7 @@ from themis_server.query.errors import QueryError
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.scatter.probes import KeyProbe, Matches, merge_matches
-from themis_server.shard.probe_reader import ProbeReader
+from themis_server.shard.reads.probe_reader import ProbeReader
 from themis_server.storage import keys
 from themis_server.worker.secondary_indexes import IndexReader
 

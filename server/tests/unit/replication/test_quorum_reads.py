@@ -10,7 +10,7 @@ from server.tests.unit.replication.test_read_index import polls_of, tell
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.envelope import Envelope, LeaderAck, ReadIndexRequest, decode
 from themis_server.replication.group import Proposal
-from themis_server.shard.leadership import current_term, leader_claim
+from themis_server.shard.consistency.leadership import current_term, leader_claim
 
 
 def settled(voters: int, groups: int = 1, *, leases: bool = False) -> Network:

@@ -10,7 +10,7 @@ import pytest
 from themis_server.clock import ManualClock
 from themis_server.replication.membership import NO_MEMBERS, Members
 from themis_server.replication.views import GroupView
-from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement
+from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.storage.ownership import FIRST_EPOCH, Ownership, ShardOwnership

@@ -10,8 +10,8 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerBusy, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
+from themis_server.shard.protocol.wire import DropPart, DropResult, ShardRequest, ShardResponse, encode
 from themis_server.shard.remote import RemoteHost
-from themis_server.shard.wire import DropPart, DropResult, ShardRequest, ShardResponse, encode
 
 ASK = ShardRequest(1, 500, (DropPart(1, (2,)), DropPart(2, (2,))))
 

@@ -16,7 +16,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.peer.identity import Identity
 from themis_server.shard.errors import Reason, Rejected
-from themis_server.shard.wire import (
+from themis_server.shard.protocol.wire import (
     ChangePart,
     CountPart,
     DropPart,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, put
-from themis_server.shard import points
-from themis_server.shard.wire import PointsPart
+from themis_server.shard.protocol.wire import PointsPart
+from themis_server.shard.reads import points
 from themis_server.statemachine.command import (
     CompactPoints,
     DropCollection,

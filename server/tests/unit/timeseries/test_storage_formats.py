@@ -10,7 +10,7 @@ import msgspec
 import numpy as np
 import pytest
 
-from themis_server.shard.wire import PointsResult
+from themis_server.shard.protocol.wire import PointsResult
 from themis_server.timeseries.blocks import decode_block
 from themis_server.timeseries.compaction import compaction_steps
 from themis_server.timeseries.json_input import parse_points, parse_samples

@@ -34,7 +34,7 @@ from themis_server.metadata.catalog.records import (
     NamespaceOptions,
     NamespaceRecord,
 )
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.consistency.read_guard import STRONG, Consistency
 from themis_server.storage import values
 from themis_server.storage.placement import slot_text
 

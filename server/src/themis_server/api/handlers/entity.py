@@ -22,7 +22,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import uuid_of_idempotency_key
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
-from themis_server.shard.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

@@ -31,7 +31,7 @@ from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.printer import to_aql
 from themis_server.query.tree import Binary, Call, Literal, Name, Node
 from themis_server.query.walk import nodes
-from themis_server.shard.ttl import TTL
+from themis_server.shard.background.ttl import TTL
 
 _GLOBAL_SUFFIX: Final = "_global"
 _NAME_MAX: Final = 63

@@ -41,7 +41,7 @@ from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, I
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
 from themis_server.security.rights import Principal
-from themis_server.shard.ttl import TTL
+from themis_server.shard.background.ttl import TTL
 
 _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)

@@ -31,7 +31,7 @@ from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema
-from themis_server.shard.schema_validation import FIRST_MAX
+from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
 from themis_server.worker.offload import OffloadLimitError
 

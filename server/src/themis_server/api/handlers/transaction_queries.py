@@ -25,7 +25,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.commit.pending import OpenTransaction
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 
 
 class _Body(msgspec.Struct, forbid_unknown_fields=True):

@@ -22,7 +22,7 @@ from themis_server.query.errors import Number
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.conditions import Junction, leaves
 from themis_server.query.filters.elements import by_elements, meets_array
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.storage import exact_json
 
 _INTERVAL_S: Final = 10.0

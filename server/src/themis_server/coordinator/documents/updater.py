@@ -34,7 +34,7 @@ from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
-from themis_server.shard.wire import Failure
+from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
 

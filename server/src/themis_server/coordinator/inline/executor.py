@@ -55,8 +55,8 @@ from themis_server.query.planning import PLAN_CACHE_SIZE
 from themis_server.query.run import Run
 from themis_server.query.scatter.store import LongReadError, ScatterStore, SpeculationLimitError
 from themis_server.query.store import Collection
-from themis_server.shard.read_guard import Level
-from themis_server.shard.scatter import LocalReader
+from themis_server.shard.consistency.read_guard import Level
+from themis_server.shard.reads.scatter import LocalReader
 from themis_server.storage.engine import EngineError
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.messages import Rows

@@ -76,7 +76,7 @@ def _fetch_local(
 
 
 def select_inline(time_slice: TimeSlice, selection: Selection, pairs: Sequence[Pair]) -> list[bool] | None:
-    """A `shard.probe_reader.Selector` that keeps to the limits of inline queries."""
+    """A `shard.reads.probe_reader.Selector` that keeps to the limits of inline queries."""
     try:
         ReadBudget().values([stored for _, stored in pairs])
         with time_slice:

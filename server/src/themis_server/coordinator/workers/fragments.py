@@ -26,7 +26,7 @@ from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.query.distributed.searches import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
-from themis_server.shard.read_guard import Consistency, SnapshotRef
+from themis_server.shard.consistency.read_guard import Consistency, SnapshotRef
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""

@@ -19,7 +19,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import SYSTEM
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.messages import IndexReport, RequestFailure, VerifyIndex
 from themis_server.worker.pool import WorkerPool

@@ -11,7 +11,7 @@ from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Strategy, Target
-from themis_server.shard.read_guard import is_strong
+from themis_server.shard.consistency.read_guard import is_strong
 from themis_server.storage.placement import placement_key
 
 _SINGLE_SHARD_MAX: Final = {AccessPattern.POINT: 2, AccessPattern.POINT_WRITE: 7}

@@ -12,7 +12,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.query.errors import QueryError
 from themis_server.query.parser.tokens import tokenize
 from themis_server.query.planning import SCRIPT_CHARACTERS_MAX
-from themis_server.shard.read_guard import Consistency, Level, is_strong
+from themis_server.shard.consistency.read_guard import Consistency, Level, is_strong
 
 _WRITES: Final = frozenset({"INSERT", "UPDATE", "REPLACE", "REMOVE", "UPSERT"})
 _known: Final = LRUCache[str, bool](512)

@@ -17,7 +17,7 @@ from themis_server.gateway.series import executor
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.query.commit.reads import PointsRead, StatementReads, points_digest
 from themis_server.query.store import SeriesPoints, SeriesQuery
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.times import Unit

@@ -25,9 +25,9 @@ from themis_server.gateway.resolution.resolver import Action, CollectionHandle, 
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.writes.path import Applied, ItemResult
-from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.consistency.barriers import wait_for_barriers
+from themis_server.shard.consistency.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.errors import Rejected
-from themis_server.shard.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import Replica, owned_rows
 from themis_server.statemachine.command import SUCCEEDED, Write, WriteOp
 from themis_server.storage.engine import CorruptionError

@@ -28,7 +28,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
 from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import ROLES, STRONG, Consistency, ReadRequirement
+from themis_server.shard.consistency.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage.placement import placement_text

@@ -12,7 +12,7 @@ from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.wire import FeedCursor, FeedItem
+from themis_server.shard.protocol.wire import FeedCursor, FeedItem
 from themis_server.storage import values
 
 ChangeType = Literal["put", "delete", "leave"]

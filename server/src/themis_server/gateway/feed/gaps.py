@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from themis_server.gateway.feed.position import position_expired
-from themis_server.shard.wire import FeedGap
+from themis_server.shard.protocol.wire import FeedGap
 
 
 class StaleCollectionError(Exception):

@@ -46,8 +46,8 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.topology.model import shard_id
 from themis_server.query.commit.writing_store import Changes
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.wire import FeedCursor, FeedItem, FeedPart, FeedResult
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import FeedCursor, FeedItem, FeedPart, FeedResult
 from themis_server.storage import values
 from themis_server.storage.placement import placement_key
 

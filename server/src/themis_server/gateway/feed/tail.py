@@ -10,7 +10,7 @@ import msgspec
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.shards.operations import Shards
 from themis_server.query.commit.writing_store import Changes
-from themis_server.shard.wire import PAGE_MAX, FeedCursor, FeedPart, FeedResult
+from themis_server.shard.protocol.wire import PAGE_MAX, FeedCursor, FeedPart, FeedResult
 
 _PAGE_BYTES: Final = 2 << 20
 

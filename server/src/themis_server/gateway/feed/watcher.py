@@ -16,7 +16,7 @@ from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import ResponseLost
-from themis_server.shard.wire import Failure, ShardRequest, WatchPart
+from themis_server.shard.protocol.wire import Failure, ShardRequest, WatchPart
 
 COLLECTIONS_MAX: Final = 256
 """How many collections can be followed through one node at once; each holds a call to every other node."""

@@ -21,7 +21,7 @@ from themis_server.query.scatter.probes import (
     Status,
     ValueProbe,
 )
-from themis_server.shard.probe_reader import DOCUMENTS_MAX
+from themis_server.shard.reads.probe_reader import DOCUMENTS_MAX
 from themis_server.storage.placement import placement_key
 
 

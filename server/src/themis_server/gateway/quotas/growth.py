@@ -16,8 +16,13 @@ from themis_server.indexes.secondary.entries import ENTRIES_MAX, Index, parse_fi
 from themis_server.indexes.secondary.key_encoding import BYTES_MAX
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.shard.index_sizes import ENTRY_OVERHEAD_BYTES, size_in_segments, size_of_entries, size_of_segment_row
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.reads.index_sizes import (
+    ENTRY_OVERHEAD_BYTES,
+    size_in_segments,
+    size_of_entries,
+    size_of_segment_row,
+)
 from themis_server.statemachine.command import APPEND, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement

@@ -26,8 +26,8 @@ from themis_server.metadata.ddl.indexes import NewIndex
 from themis_server.metadata.topology.model import Node
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.shard.index_sizes import IndexPart, IndexSizes
-from themis_server.shard.point_sizes import PointSizes
+from themis_server.shard.reads.index_sizes import IndexPart, IndexSizes
+from themis_server.shard.reads.point_sizes import PointSizes
 from themis_server.shard.replica import Replica
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.placement import slot_of

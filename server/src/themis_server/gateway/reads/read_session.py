@@ -36,8 +36,7 @@ from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
-from themis_server.shard.node_guard import NodeGuard, generation
-from themis_server.shard.read_guard import (
+from themis_server.shard.consistency.read_guard import (
     STRONG,
     Consistency,
     Level,
@@ -46,9 +45,10 @@ from themis_server.shard.read_guard import (
     blocking_intents,
     requirement_for,
 )
+from themis_server.shard.node_guard import NodeGuard, generation
+from themis_server.shard.protocol.wire import LookupPart
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
-from themis_server.shard.snapshot_intents import intent_floors
-from themis_server.shard.wire import LookupPart
+from themis_server.shard.snapshots.intents import intent_floors
 from themis_server.statemachine.intents import Intent
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.keys import UUID_BYTES

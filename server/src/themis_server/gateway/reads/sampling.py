@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.resolution.resolver import CollectionHandle
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES
 

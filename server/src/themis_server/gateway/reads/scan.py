@@ -16,7 +16,7 @@ from themis_server.gateway.shards.index_progress import build_progress
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, version_digest
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.consistency.read_guard import STRONG, Consistency
 
 T = TypeVar("T")
 

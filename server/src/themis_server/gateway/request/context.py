@@ -9,7 +9,7 @@ import msgspec
 from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.collection_usage import CollectionUsage
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
-from themis_server.shard.read_guard import STRONG, Consistency
+from themis_server.shard.consistency.read_guard import STRONG, Consistency
 
 
 class RequestContext(msgspec.Struct, frozen=True, gc=False):

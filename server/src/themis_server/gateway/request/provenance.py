@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import msgspec
 
 from themis_server.metadata.topology.model import shard_id as shard_name
-from themis_server.shard.read_guard import ROLES
+from themis_server.shard.consistency.read_guard import ROLES
 from themis_server.statemachine.index_dependencies import VersionVector
 
 

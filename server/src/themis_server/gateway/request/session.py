@@ -20,7 +20,7 @@ from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.topology.shard_map import ShardMap
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 
 HEADER: Final = "Themis-Session"

@@ -29,7 +29,7 @@ from themis_server.metadata.catalog import schema_changes
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.security.rights import ALL, Principal, Role
-from themis_server.shard.read_guard import Level, is_strong
+from themis_server.shard.consistency.read_guard import Level, is_strong
 
 
 class Action(StrEnum):

@@ -37,12 +37,12 @@ from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
+from themis_server.shard.consistency.leadership import current_terms
+from themis_server.shard.consistency.read_guard import Level, SnapshotRef
 from themis_server.shard.errors import Reason, Rejected, ResponseLost
-from themis_server.shard.host import ShardHost
-from themis_server.shard.leadership import current_terms
 from themis_server.shard.local import run_all
-from themis_server.shard.read_guard import Level, SnapshotRef
-from themis_server.shard.wire import Failure, ShardRequest
+from themis_server.shard.protocol.host import ShardHost
+from themis_server.shard.protocol.wire import Failure, ShardRequest
 from themis_server.storage.ownership import FIRST_EPOCH
 
 P = TypeVar("P")

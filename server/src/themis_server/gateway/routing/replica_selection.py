@@ -12,9 +12,9 @@ from themis_server.metadata.topology.model import Node, Topology, TopologyView
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.peer.identity import PeerAddress
-from themis_server.shard.host import ShardHost
+from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.shard.local import LocalHost
-from themis_server.shard.read_guard import Consistency
+from themis_server.shard.protocol.host import ShardHost
 from themis_server.shard.remote import Calls, RemoteHost
 from themis_server.shard.replicas import Replicas
 from themis_server.storage.ownership import FIRST_EPOCH

@@ -17,7 +17,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
-from themis_server.shard.wire import PageResult
+from themis_server.shard.protocol.wire import PageResult
 from themis_server.storage.placement import placement_key
 
 T = TypeVar("T")

@@ -12,8 +12,8 @@ from themis_server.errors import collection_not_found
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.wire import PointsPart
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import PointsPart
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_span
 from themis_server.timeseries.ranges import Ranges, covering

@@ -17,7 +17,7 @@ import numpy as np
 
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.series.source import PointSource
-from themis_server.shard.wire import PointsResult
+from themis_server.shard.protocol.wire import PointsResult
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_fields, point_count
 from themis_server.timeseries.merging import within

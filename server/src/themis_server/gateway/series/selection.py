@@ -24,7 +24,7 @@ from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.rerouting import split
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.entries import Field, Index, IndexCondition, Span, parse_field, spans
-from themis_server.shard.read_guard import Consistency
+from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS

@@ -14,8 +14,8 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import Consistency
-from themis_server.shard.wire import PointsPart, PointsResult
+from themis_server.shard.consistency.read_guard import Consistency
+from themis_server.shard.protocol.wire import PointsPart, PointsResult
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.points import Points, Series

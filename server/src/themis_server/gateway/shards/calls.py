@@ -7,14 +7,14 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from themis_server.gateway.routing.dispatcher import Operation
-from themis_server.shard.host import ShardHost
-from themis_server.shard.read_guard import (
+from themis_server.shard.consistency.read_guard import (
     Consistency,
     requirement_for,
 )
-from themis_server.shard.scatter_wire import ProbePart
-from themis_server.shard.snapshot_wire import SnapshotResult, SnapshotStep
-from themis_server.shard.wire import (
+from themis_server.shard.protocol.host import ShardHost
+from themis_server.shard.protocol.scatter_wire import ProbePart
+from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
+from themis_server.shard.protocol.wire import (
     CountPart,
     CountResult,
     DropPart,

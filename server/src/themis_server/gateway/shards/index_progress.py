@@ -8,7 +8,7 @@ from themis_server.derived.search_indexes import BuildStatus
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import IndexRecord
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 
 SearchStatus = Callable[[int, Sequence[IndexRecord]], Awaitable[Mapping[int, BuildStatus]]]
 """Returns how far the nodes have built the search indexes among a collection's indexes."""

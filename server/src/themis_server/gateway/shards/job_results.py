@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.dispatcher import Job
-from themis_server.shard.wire import MutatePart, WriteResult
+from themis_server.shard.protocol.wire import MutatePart, WriteResult
 from themis_server.statemachine.command import KeyReused, MutateResult, to_outcome
 
 P = TypeVar("P")

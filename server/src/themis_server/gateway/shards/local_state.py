@@ -11,9 +11,9 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.observability.log import get_logger
-from themis_server.shard.barriers import wait_for_barriers
+from themis_server.shard.consistency.barriers import wait_for_barriers
+from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.node_guard import INSTALL_BITS, generation
-from themis_server.shard.read_guard import Level, ReadGrant, ReadRequirement, is_state_intact
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.engine import BatchReader, EngineError, Reader

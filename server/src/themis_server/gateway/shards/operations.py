@@ -34,10 +34,7 @@ from themis_server.gateway.shards.job_results import (
     write_result,
 )
 from themis_server.metadata.topology.model import shard_id as shard_name
-from themis_server.shard.errors import Rejected
-from themis_server.shard.host import ShardHost
-from themis_server.shard.local import StoredPage, read_page
-from themis_server.shard.read_guard import (
+from themis_server.shard.consistency.read_guard import (
     ROLES,
     STRONG,
     Consistency,
@@ -47,10 +44,12 @@ from themis_server.shard.read_guard import (
     dependencies_of,
     requirement_for,
 )
-from themis_server.shard.replica import Replica
-from themis_server.shard.scatter_wire import ProbePart
-from themis_server.shard.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep
-from themis_server.shard.wire import (
+from themis_server.shard.errors import Rejected
+from themis_server.shard.local import StoredPage, read_page
+from themis_server.shard.protocol.host import ShardHost
+from themis_server.shard.protocol.scatter_wire import ProbePart
+from themis_server.shard.protocol.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep
+from themis_server.shard.protocol.wire import (
     COLLECTIONS_MAX,
     ENTITY_KEY_BYTES,
     CountPart,
@@ -75,6 +74,7 @@ from themis_server.shard.wire import (
     WriteResult,
     add_lag,
 )
+from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import (
     Commit,
     KeyReused,

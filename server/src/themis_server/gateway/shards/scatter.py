@@ -1,6 +1,6 @@
 """Scatter-gather: sends probes to all shards of a collection, with one request to each node.
 
-    strong reads       go to the leaders, and the terms in all responses confirm them (see `shard.leadership`)
+    strong reads       go to the leaders, and the terms in all responses confirm them (`shard.consistency.leadership`)
     other reads        go to few nodes that together have every shard
     anything unusual   goes through the dispatcher, shard by shard: a node that declines, long probes, snapshots
 
@@ -26,10 +26,10 @@ from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.scatter.probes import UNUSABLE, IndexProbe, Matches, ShardProbe, ValueProbe, merge_matches
-from themis_server.shard.leadership import is_confirmed
-from themis_server.shard.read_guard import ROLES, Consistency, Level, is_strong
-from themis_server.shard.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
-from themis_server.shard.wire import encode
+from themis_server.shard.consistency.leadership import is_confirmed
+from themis_server.shard.consistency.read_guard import ROLES, Consistency, Level, is_strong
+from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
+from themis_server.shard.protocol.wire import encode
 
 _ROUTES_MAX: Final = 4096
 _ROUTE_S: Final = 5.0

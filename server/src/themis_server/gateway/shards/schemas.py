@@ -20,8 +20,8 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.schema_validation import FIRST_MAX
+from themis_server.shard.background.schema_validation import FIRST_MAX
+from themis_server.shard.consistency.read_guard import STRONG
 
 _ROLLOUT_TIMEOUT_S: Final = 10.0
 _POLL_INTERVAL_S: Final = 0.05

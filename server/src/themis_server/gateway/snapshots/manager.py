@@ -16,10 +16,10 @@ from themis_server.gateway.snapshots.rounds import Round, notify
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.topology.model import Topology
 from themis_server.metadata.topology.shard_map import ShardMap
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.errors import Rejected
-from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.snapshot_views import VIEW_IDLE_S
-from themis_server.shard.snapshot_wire import Release, Renew
+from themis_server.shard.protocol.snapshot_wire import Release, Renew
+from themis_server.shard.snapshots.views import VIEW_IDLE_S
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_key
 

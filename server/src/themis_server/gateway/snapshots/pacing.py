@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.shard.write_hold import HOLD_MAX_S
+from themis_server.shard.proposals.write_hold import HOLD_MAX_S
 
 HOLD_SHARE_MAX: Final = 0.25
 """The share of time for which all nodes together hold writes under an endless stream of snapshot reads."""

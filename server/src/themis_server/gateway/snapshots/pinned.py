@@ -16,9 +16,9 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.rounds import notify, run_step
 from themis_server.metadata.topology.shard_map import ShardMap
-from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
-from themis_server.shard.snapshot_views import PINS_MAX
-from themis_server.shard.snapshot_wire import Pin, Release, Renew
+from themis_server.shard.consistency.read_guard import Consistency, Level, SnapshotRef
+from themis_server.shard.protocol.snapshot_wire import Pin, Release, Renew
+from themis_server.shard.snapshots.views import PINS_MAX
 
 _ID_BYTES: Final = 16
 

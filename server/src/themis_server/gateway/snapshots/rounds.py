@@ -28,9 +28,10 @@ from typing import Final
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.metadata.topology.model import Topology
+from themis_server.shard.consistency.read_guard import SnapshotRef
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
-from themis_server.shard.read_guard import SnapshotRef
-from themis_server.shard.snapshot_wire import (
+from themis_server.shard.proposals.write_hold import HOLD_MAX_S
+from themis_server.shard.protocol.snapshot_wire import (
     ApplyIntents,
     Capture,
     CapturedShard,
@@ -40,8 +41,7 @@ from themis_server.shard.snapshot_wire import (
     SnapshotResult,
     SnapshotStep,
 )
-from themis_server.shard.wire import Failure, ShardRequest
-from themis_server.shard.write_hold import HOLD_MAX_S
+from themis_server.shard.protocol.wire import Failure, ShardRequest
 
 _ID_BYTES: Final = 16
 _CALL_S: Final = 5.0

@@ -12,9 +12,9 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.topology.model import Topology
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
-from themis_server.shard.read_guard import Consistency, Level, SnapshotRef
-from themis_server.shard.snapshot_wire import CapturedShard
-from themis_server.shard.wire import PointsPart, PointsResult
+from themis_server.shard.consistency.read_guard import Consistency, Level, SnapshotRef
+from themis_server.shard.protocol.snapshot_wire import CapturedShard
+from themis_server.shard.protocol.wire import PointsPart, PointsResult
 from themis_server.statemachine import events
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries.rows import bucket_of

@@ -11,7 +11,7 @@ import msgspec
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
-from themis_server.shard.wire import Failure
+from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Write
 
 _status: Final = attrgetter("status")

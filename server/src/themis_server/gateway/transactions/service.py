@@ -52,7 +52,7 @@ from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejection
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.wire import Failure
+from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey

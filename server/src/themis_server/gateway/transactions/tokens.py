@@ -11,7 +11,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.commit.reads import StatementReads
-from themis_server.shard.read_guard import SnapshotRef
+from themis_server.shard.consistency.read_guard import SnapshotRef
 
 T = TypeVar("T")
 

@@ -33,7 +33,7 @@ from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.gateway.writes.path import bound_to
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.command import (
     APPEND,
     Outcome,

@@ -33,7 +33,7 @@ from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology.model import Move, Pace, Topology, shard_id
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
-from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.move_commands import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
 from themis_server.storage.engine import EngineError, ReadView

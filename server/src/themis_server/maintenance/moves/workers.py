@@ -19,8 +19,8 @@ from themis_server.errors import ThemisServerError
 from themis_server.maintenance.moves import tasks
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
+from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import move_rows
 from themis_server.statemachine.ingest_commands import OpenIngest

@@ -13,7 +13,7 @@ from themis_server.errors import not_ready
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards.operations import Shards
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.storage.pages import Pair
 
 PAGE_ROWS: Final = 400

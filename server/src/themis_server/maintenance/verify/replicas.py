@@ -27,9 +27,9 @@ from themis_server.metadata.topology.model import shard_id
 from themis_server.metadata.topology.transitions import node_not_found
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.shard.read_guard import is_state_intact
+from themis_server.shard.consistency.read_guard import is_state_intact
+from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.shard.replica import Replica
-from themis_server.shard.write_hold import WriteHold
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, ViewLost

@@ -10,13 +10,13 @@ from themis_server.clock import Clock
 from themis_server.config import Storage
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.topology.model import TopologyView
-from themis_server.shard import changefeed, rules
-from themis_server.shard.catalog_sync import CatalogSync
-from themis_server.shard.log_retention import LogTrimmer
-from themis_server.shard.point_compaction import PointCompactor
+from themis_server.shard.background import changefeed, rules
+from themis_server.shard.background.catalog_sync import CatalogSync
+from themis_server.shard.background.log_retention import LogTrimmer
+from themis_server.shard.background.point_compaction import PointCompactor
+from themis_server.shard.background.size_backfill import SizeBackfill
+from themis_server.shard.background.ttl import Delete, TtlSweeper
 from themis_server.shard.replicas import Replicas
-from themis_server.shard.size_backfill import SizeBackfill
-from themis_server.shard.ttl import Delete, TtlSweeper
 from themis_server.storage.engine import Engine
 
 _EVERY_S: Final = 2.0

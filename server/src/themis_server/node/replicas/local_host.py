@@ -8,9 +8,9 @@ from themis_server.metadata.topology.model import TopologyView
 from themis_server.node.replicas.request_limits import command_bytes_max
 from themis_server.observability.instruments import Instruments
 from themis_server.shard.local import LocalHost
-from themis_server.shard.pending import PendingRequests
+from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replicas import Replicas
-from themis_server.shard.snapshot_views import SnapshotViews
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.storage.engine import Engine
 
 

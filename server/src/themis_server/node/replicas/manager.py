@@ -20,7 +20,7 @@ from themis_server.replication.log import Log
 from themis_server.replication.membership import Members
 from themis_server.replication.outcome import Busy
 from themis_server.replication.thread import DriverThread
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.machine import Machine

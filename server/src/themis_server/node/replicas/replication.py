@@ -34,10 +34,10 @@ from themis_server.replication.snapshot.transfer import SnapshotTransfers, Trans
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.views import GroupStatus
 from themis_server.replication.work import DriverLimits
-from themis_server.shard.confirmation import TERMS, LeaderConfirmer
+from themis_server.shard.consistency.confirmation import TERMS, LeaderConfirmer
 from themis_server.shard.ingestion.context import IngestionContext
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.pending import PendingRequests
+from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta

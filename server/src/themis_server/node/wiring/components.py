@@ -27,9 +27,9 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.views import GroupStatus
 from themis_server.security.keyring import Keyring
+from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.shard.step_sizes import StepSizes
-from themis_server.shard.write_hold import WriteHold
+from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
 from themis_server.worker.bulk_pool import BulkPool
 

@@ -22,8 +22,8 @@ from themis_server.gateway.quotas.meter import QuotaMeter
 from themis_server.node.wiring.components import Components
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
-from themis_server.shard.index_sizes import IndexSizes
-from themis_server.shard.point_sizes import PointSizes
+from themis_server.shard.reads.index_sizes import IndexSizes
+from themis_server.shard.reads.point_sizes import PointSizes
 
 _SCOPES_WAIT_S: Final = 2.0
 _log = get_logger(__name__).limited()

@@ -14,8 +14,8 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.maintenance.index_builds import IndexBuildResumer, SearchBuilds
 from themis_server.maintenance.validations import ValidationResumer
 from themis_server.node.wiring.components import Components
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.schema_validation import SchemaScanner
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.schema_validation import SchemaScanner
 
 _SCAN_PAUSE_MIN_S: Final = 0.002
 """Admission control decides on longer pauses."""

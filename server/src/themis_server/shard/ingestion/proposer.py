@@ -9,9 +9,9 @@ from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.replication import run_tasks
+from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.ingestion.context import STAGE, IngestionContext, Outcome, Submission
 from themis_server.shard.ingestion.stager import Stager, file_errors
-from themis_server.shard.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import collection_stats, rules
 from themis_server.statemachine.command import encode_command

@@ -29,9 +29,9 @@ from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.inline_checks import QUADRATIC, UNBOUNDED
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.read_guard import Consistency, Level
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.engine import Overlay

@@ -14,8 +14,8 @@ from themis_server.query import planning
 from themis_server.query.cost.choices import PlanSpace
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.store import Collection
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp
 
 pytestmark = pytest.mark.medium

@@ -13,7 +13,7 @@ from server.tests.unit.inprocess import uuid
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.observability.metrics import value_of
 from themis_server.security.rights import NOBODY
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

@@ -19,7 +19,7 @@ from themis_server.gateway.transactions.reservations import Reservations
 from themis_server.query.execution.upsert import _Examples
 from themis_server.query.writes import missed_searches, streamed
 from themis_server.query.writes.committed_examples import CommittedExamples
-from themis_server.shard import feed_reads
+from themis_server.shard.reads import feed as feed_reads
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Commit, Prepare
 from themis_server.statemachine.read_validation import ReadValidator

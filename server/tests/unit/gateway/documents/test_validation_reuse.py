@@ -10,7 +10,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.metadata.ddl import collection_changes
-from themis_server.shard import schema_validation
+from themis_server.shard.background import schema_validation
 
 ORDERS = 40
 TO_USERS = foreign_key("user", "users")

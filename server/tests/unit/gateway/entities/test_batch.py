@@ -12,7 +12,7 @@ from themis_server.gateway.entities.batch import ReadResult, WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

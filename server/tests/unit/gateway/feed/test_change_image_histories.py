@@ -16,7 +16,8 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.moving import moving
 from themis_server.gateway.feed import images
 from themis_server.gateway.transactions import change_images
-from themis_server.shard import local, log_reads
+from themis_server.shard import local
+from themis_server.shard.reads import change_logs as log_reads
 from themis_server.statemachine import change_log, command, transactions
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import placement_key

@@ -23,8 +23,9 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, CollectionOptions
-from themis_server.shard import changefeed, feed_reads
-from themis_server.shard.wire import FeedCursor, FeedItem
+from themis_server.shard.background import changefeed
+from themis_server.shard.protocol.wire import FeedCursor, FeedItem
+from themis_server.shard.reads import feed as feed_reads
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 

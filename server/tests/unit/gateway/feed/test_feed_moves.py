@@ -21,7 +21,7 @@ from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import shard_changes
 from themis_server.metadata.topology.model import shard_id
-from themis_server.shard import feed_reads
+from themis_server.shard.reads import feed as feed_reads
 from themis_server.statemachine.command import WriteOp
 
 NAMES = [f"k{number}" for number in range(60)]

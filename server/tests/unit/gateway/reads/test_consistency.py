@@ -16,7 +16,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.entities.single import NotWritten
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.replication.views import GroupView
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import WriteOp
 

@@ -10,8 +10,8 @@ from server.tests.unit.inprocess import InProcess, urn
 from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, document, get, leads_all, put
 from themis_server._generated.urn import split_urn
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.shard.consistency.read_guard import ReadRequirement
 from themis_server.shard.errors import Reason, Rejected
-from themis_server.shard.read_guard import ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 

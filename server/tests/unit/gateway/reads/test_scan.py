@@ -13,7 +13,7 @@ from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.command import WriteOp
 
 

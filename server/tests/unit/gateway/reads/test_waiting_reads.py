@@ -15,9 +15,9 @@ from themis_server._generated.urn import split_urn
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.peer.identity import Identity
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
+from themis_server.shard.protocol.wire import CountPart, CountResult, Failure, ShardRequest, ShardResponse, encode
 from themis_server.shard.replica import BARRIER_WAIT_S
-from themis_server.shard.wire import CountPart, CountResult, Failure, ShardRequest, ShardResponse, encode
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.version import VERSION_MAX
 

@@ -10,7 +10,7 @@ from server.tests.unit.inprocess import urn
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get, leads_all, put
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.version import VERSION_MAX
 
 shard_ids = st.from_regex(r"\A[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")

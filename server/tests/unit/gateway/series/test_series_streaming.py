@@ -21,7 +21,7 @@ from themis_server.gateway.series import cursor, field_names, source
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
-from themis_server.shard import points
+from themis_server.shard.reads import points
 from themis_server.timeseries import aggregates, reading
 
 pytestmark = pytest.mark.medium

@@ -12,8 +12,8 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, ReadRequirement
 from themis_server.shard.errors import Reason, Rejected
-from themis_server.shard.read_guard import STRONG, Consistency, Level, ReadRequirement
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values

@@ -28,9 +28,9 @@ from themis_server.indexes.secondary.entries import IndexCondition, spans
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.shard import snapshot_intents
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.step_sizes import StepSizes
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
+from themis_server.shard.snapshots import intents as snapshot_intents
 from themis_server.storage import values
 
 ACCOUNTS = range(1, 9)

@@ -18,13 +18,14 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.snapshots.pacing import Pacer
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.shard import changefeed, snapshot_views
+from themis_server.shard.background import changefeed
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.errors import Rejected
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.proposals.write_hold import WriteHold
+from themis_server.shard.protocol.snapshot_wire import Capture, Hold, SnapshotResult, SnapshotStep
 from themis_server.shard.remote import SNAPSHOT
-from themis_server.shard.snapshot_views import SnapshotViews
-from themis_server.shard.snapshot_wire import Capture, Hold, SnapshotResult, SnapshotStep
-from themis_server.shard.write_hold import WriteHold
+from themis_server.shard.snapshots import views as snapshot_views
+from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.timeseries.reading import read_bucket

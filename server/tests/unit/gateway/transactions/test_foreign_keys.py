@@ -29,7 +29,7 @@ from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop, check_index_drop, plan_schema
 from themis_server.observability.metrics import value_of
-from themis_server.shard import ttl
+from themis_server.shard.background import ttl
 from themis_server.statemachine.command import WriteOp
 
 VIOLATION = ErrorCode.FOREIGN_KEY_VIOLATION

@@ -41,10 +41,10 @@ from themis_server.metadata.catalog.records import IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.query.execution.routed_scan import routed
 from themis_server.query.indexing.copies import WHOLE_BYTES_MAX, original_of
-from themis_server.shard import probe_reader
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.step_sizes import StepSizes
-from themis_server.shard.ttl import TtlSweeper
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
+from themis_server.shard.background.ttl import TtlSweeper
+from themis_server.shard.reads import probe_reader
 from themis_server.storage import values
 
 projections = pytest.mark.parametrize("kept", [(), ("title",)])

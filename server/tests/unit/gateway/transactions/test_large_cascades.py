@@ -23,7 +23,7 @@ from themis_server.gateway.transactions.cascades import resumer
 from themis_server.gateway.transactions.cascades.job import CascadeJob
 from themis_server.jobs import ownership
 from themis_server.query.errors import RefusedWriteError
-from themis_server.shard.schema_validation import SchemaScanner
+from themis_server.shard.background.schema_validation import SchemaScanner
 from themis_server.statemachine.command import WriteOp
 from tools.matrices import sample
 

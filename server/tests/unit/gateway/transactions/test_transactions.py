@@ -17,8 +17,9 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.coordinator import Coordinator
 from themis_server.gateway.transactions.operations import TransactionItem
-from themis_server.shard import lock_queue, replica
-from themis_server.shard.read_guard import Consistency, Level, ReadRequirement
+from themis_server.shard import replica
+from themis_server.shard.consistency.read_guard import Consistency, Level, ReadRequirement
+from themis_server.shard.proposals import lock_queue
 from themis_server.statemachine.command import StepStatus, Write, WriteOp, WriteSet
 from themis_server.storage import keys, values
 

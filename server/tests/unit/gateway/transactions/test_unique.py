@@ -27,9 +27,9 @@ from themis_server.maintenance.routed_indexes import builder
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import Duplicate, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
-from themis_server.shard.index_build import IndexBuilder
-from themis_server.shard.step_sizes import StepSizes
-from themis_server.shard.ttl import TtlSweeper
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
+from themis_server.shard.background.ttl import TtlSweeper
 from themis_server.statemachine import events
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import keys, values

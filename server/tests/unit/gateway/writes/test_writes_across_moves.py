@@ -26,7 +26,7 @@ from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied, WriteOptions
-from themis_server.shard.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage import values

@@ -11,7 +11,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.collection_ids import SKIPPED, skip_ids
 from themis_server.metadata.catalog.records import NamespaceOptions, NamespaceRecord
 from themis_server.metadata.stores.protocol import Delete, Put
-from themis_server.shard.worklist import Worklist
+from themis_server.shard.background.worklist import Worklist
 from themis_server.storage.placement import SERIALS, slot_of
 
 

@@ -14,8 +14,8 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import OnDelete
-from themis_server.shard.read_guard import STRONG
-from themis_server.shard.wire import LookupPart
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import LookupPart
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES, after_prefix
 

@@ -37,11 +37,11 @@ from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys,
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.polling import poll
-from themis_server.shard.read_guard import STRONG
+from themis_server.shard.background.schema_validation import FIRST_MAX
+from themis_server.shard.background.worklist import Worklist
+from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.shard.protocol.wire import ReferenceReport
 from themis_server.shard.replica import Replica
-from themis_server.shard.schema_validation import FIRST_MAX
-from themis_server.shard.wire import ReferenceReport
-from themis_server.shard.worklist import Worklist
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement
 

@@ -1,0 +1,125 @@
+"""Compaction and retention of time-series points, run by the leader of each shard.
+
+Once a bucket's uncompacted rows are numerous or old enough, they are compressed into one block per series. The leader
+proposes the finished bytes, so all replicas stay identical and only the leader pays for compression.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Final
+
+from themis_server.errors import ThemisServerError
+from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.shard.reads.long_scans import run_scan
+from themis_server.shard.replica import Replica
+from themis_server.shard.replicas import Replicas
+from themis_server.statemachine import move_rows, version
+from themis_server.statemachine.command import CompactPoints, ExpirePoints, encode_command
+from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.points import DELETED
+from themis_server.statemachine.rules import POINTS
+from themis_server.storage import keys
+from themis_server.storage.engine import ReadView, ViewLost
+from themis_server.storage.keys import METADATA_GROUP, UUID_BYTES
+from themis_server.timeseries.compaction import CompactionStep, compaction_steps
+from themis_server.timeseries.retention import retained_from
+from themis_server.timeseries.rows import MULTI_SERIES, SERIES_MODEL, bucket_of
+
+_ROWS: Final = 256
+_ROWS_BYTES: Final = 4 << 20
+_WAIT_MS: Final = 600_000
+"""Rows are compacted once they reach this count, this size, or this age of the oldest."""
+_BYTES_MAX: Final = 64 << 20
+"""The most that is read from a bucket at once; further uncompacted rows wait for the next run."""
+_NS: Final = 1_000_000
+_KEY_SUFFIX_BYTES: Final = 28
+
+
+class PointCompactor:
+    """The background job that compacts and expires points. Event loop only."""
+
+    def __init__(self, replicas: Replicas, catalog: Catalog, snapshot: Callable[[], ReadView]) -> None:
+        self._replicas = replicas
+        self._catalog = catalog
+        self._snapshot = snapshot
+
+    async def run_once(self, now_ms: int) -> None:
+        """Compact and expire points in the shards led here. Failures are retried on the next run."""
+        collections = [
+            candidate for candidate in self._catalog.by_id.values() if candidate.record.model == SERIES_MODEL
+        ]
+        for collection in collections:
+            for replica in list(self._replicas.by_group.values()):
+                view = replica.view
+                is_ready = view.rules >= POINTS and view.move_phase == Phase.IDLE  # a move compares rows by their keys
+                if (
+                    view.is_leader
+                    and is_ready
+                    and replica.group != METADATA_GROUP
+                    and replica.ownership.ranges.may_hold(collection.id)
+                ):
+                    with suppress(ThemisServerError, ViewLost):
+                        await self._expire(replica, collection, now_ms)
+                        await self._compact(replica, collection, now_ms)
+
+    async def _expire(self, replica: Replica, collection: Collection, now_ms: int) -> None:
+        days = collection.record.options.points_retention_days
+        oldest = await _next_bucket(replica, collection.id, DELETED) if days else None
+        before = bucket_of(retained_from(days, now_ms))
+        if oldest is not None and oldest < before:
+            await replica.propose(encode_command(ExpirePoints(collection.id, before)))
+            replica.rewrites[collection.id] += 1
+
+    async def _compact(self, replica: Replica, collection: Collection, now_ms: int) -> None:
+        bucket = DELETED
+        while (following := await _next_bucket(replica, collection.id, bucket)) is not None:
+            bucket = following
+            view = self._snapshot()
+            try:
+                move = move_rows.load_record(view, replica.group)
+                if move.phase != Phase.IDLE:
+                    return
+                due = await asyncio.to_thread(_due, view, replica.group, collection.id, bucket, now_ms)
+            finally:
+                view.release()
+            for step in due:
+                replica.block_versions.note(collection.id, bucket, max([one for _, one, _ in step.blocks], default=0))
+                command = CompactPoints(collection.id, bucket, step.replaced, step.blocks, move.id)
+                await replica.propose(encode_command(command))
+                replica.rewrites[collection.id] += 1
+
+
+async def _next_bucket(replica: Replica, collection: int, after: int) -> int | None:
+    """Return the next bucket that has points."""
+    state, group = replica.engine, replica.group
+    start, end = keys.points(group, collection, after + 1, MULTI_SERIES, 0), keys.points_range(group, collection)[1]
+    found = await run_scan(state, start, end, lambda: next(state.scan(start, end, 1), None))
+    return None if found is None else int.from_bytes(found[0][-_KEY_SUFFIX_BYTES:][:4])
+
+
+def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) -> list[CompactionStep]:
+    """Return the compaction steps that are due for a bucket."""
+    start = keys.points(group, collection, bucket, MULTI_SERIES, 0)
+    uncompacted: list[tuple[bytes, bytes]] = []
+    size = 0
+    for key, row in view.scan(start, keys.after_prefix(start[:-8])):
+        uncompacted.append((key[-_KEY_SUFFIX_BYTES + 4 :], row))
+        size += len(row)
+        if size >= _BYTES_MAX:
+            break
+    if not uncompacted:
+        return []
+    age_ms = now_ms - version.to_unix_ms(int.from_bytes(uncompacted[0][0][UUID_BYTES:]))
+    if len(uncompacted) < _ROWS and size < _ROWS_BYTES and age_ms < _WAIT_MS:
+        return []
+    start = keys.after_prefix(start[:-8])
+    end = keys.points(group, collection, bucket + 1, MULTI_SERIES, 0)
+    blocks = [(key[-_KEY_SUFFIX_BYTES + 4 :], row) for key, row in view.scan(start, end)]
+    tombstones = view.scan(
+        keys.points(group, collection, DELETED, MULTI_SERIES, 0), keys.points(group, collection, 1, MULTI_SERIES, 0)
+    )
+    deleted = {key[-_KEY_SUFFIX_BYTES + 4 :][:UUID_BYTES]: int.from_bytes(stored) for key, stored in tombstones}
+    return list(compaction_steps(uncompacted + blocks, deleted, is_over=bucket < bucket_of(now_ms * _NS)))

@@ -1,0 +1,55 @@
+"""Write intents in the storage view of a snapshot, where nobody will ever resolve them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from themis_server.shard.protocol.snapshot_wire import OpenIntent
+from themis_server.shard.replica import Replica
+from themis_server.statemachine.command import Resolve, encode_command, encode_entry
+from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.intents import is_committed, load_intents
+from themis_server.storage.engine import Overlay, Reader
+
+
+def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
+    """Return a version for each shard, below which no later view has an intent that writes."""
+    # The version is read first, because intents are published before it.
+    return {
+        replica.group: min([replica.view.version + 1, *[one.version for one in replica.view.intents if one.written]])
+        for replica in replicas
+    }
+
+
+def find_open(view: Reader, floors: Mapping[int, int]) -> tuple[OpenIntent, ...]:
+    """Return the intents of some shards that would change an entity. Below their floors are only tombstones."""
+    return tuple(
+        [
+            OpenIntent(group, version, intent.transaction, intent.home)
+            for group, floor in floors.items()
+            for version, intent in load_intents(view, group, floor)
+            if intent.changes
+        ]
+    )
+
+
+def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, ...]:
+    """Return the intents that are committed according to a view of their home shards."""
+    return tuple([one for one in intents if is_committed(view, one.home, one.transaction, one.group, one.version)])
+
+
+def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
+    """Return, by group, the state after committed intents are resolved. Nothing is stored.
+
+    The state machine does the work, so counts, index entries and events agree with the entities.
+    """
+    versions: dict[int, dict[bytes, list[int]]] = {}
+    for intent in intents:
+        versions.setdefault(intent.group, {}).setdefault(intent.transaction, []).append(intent.version)
+    states: dict[int, Overlay] = {}
+    for group, by_transaction in versions.items():
+        commands = [encode_command(Resolve(transaction, tuple(some))) for transaction, some in by_transaction.items()]
+        machine, overlay = DataMachine(group, view), Overlay(view)
+        machine.apply(machine.state.applied_index, machine.state.applied_term, encode_entry(0, commands), overlay)
+        states[group] = overlay
+    return states
