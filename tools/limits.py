@@ -128,7 +128,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "schema.patterns:SECONDS_MAX",
             "s",
         ),
-        Limit("CPU time to compile a schema, or to validate one document", "worker.offload:CPU_S_MAX", "s"),
+        Limit("CPU time to compile a schema, or to validate one document", "worker.processes.offload:CPU_S_MAX", "s"),
         Limit("an attribute name, if `patternProperties` has such", "schema.validator:NAME_MAX", "characters"),
     ),
     "Graphs and vectors": (

@@ -69,11 +69,11 @@ PATHS: Final = (
     _probe("inline index look-up", "coordinator.inline.store:InlineStore.index_scan", "by_value", "local"),
     _probe("inline index look-up", "gateway.reads.read_session:ReadSession.may_read_local", "by_value", "complete"),
     _probe("inline top-k", "coordinator.inline.store:InlineStore.ordered_index_scan", "top_by_index", "local"),
-    _probe("index look-up", "worker.secondary_indexes:IndexReader.lookup", "by_index"),
-    _probe("covering index", "worker.secondary_indexes:IndexReader.lookup_covered", "covered"),
-    _probe("top-k by index", "worker.secondary_indexes:IndexReader.scan_ordered", "top_by_index"),
+    _probe("index look-up", "worker.reads.secondary_indexes:IndexReader.lookup", "by_index"),
+    _probe("covering index", "worker.reads.secondary_indexes:IndexReader.lookup_covered", "covered"),
+    _probe("top-k by index", "worker.reads.secondary_indexes:IndexReader.scan_ordered", "top_by_index"),
     _probe("hash join", "query.execution.hash_join:HashTable.__call__", "join"),
-    _probe("column file", "worker.columns:MergedColumns.batches", "columns"),
+    _probe("column file", "worker.reads.columns:MergedColumns.batches", "columns"),
     _probe("distributed fragments", "query.execution.gather:gather_rows", "scan", "split"),
     _probe("query forwarding", "coordinator.forwarding:QueryForwarder._forward", "by_key", "forwarded"),
     _probe("inline scatter-gather", "coordinator.inline.scatter:evaluate_in_rounds", "by_value", "partial"),
@@ -89,11 +89,11 @@ PATHS: Final = (
         "long_reachable",
         "complete",
     ),
-    _probe("vector file", "worker.neighbor_search:NeighborSearch.pages", "nearest"),
+    _probe("vector file", "worker.search.neighbor_search:NeighborSearch.pages", "nearest"),
     _probe("inline vector search", "coordinator.inline.vectors:InlineVectorSearch.nearest", "nearest", "local"),
     _probe("inline vector_search", "coordinator.inline.store:InlineStore.vector_search", "vector_search", "local"),
-    _probe("text file", "worker.fulltext:MergedTextIndex.pages", "text_search"),
-    _probe("text file, best first", "worker.fulltext:MergedTextIndex._ranked", "best_texts"),
+    _probe("text file", "worker.search.fulltext:MergedTextIndex.pages", "text_search"),
+    _probe("text file, best first", "worker.search.fulltext:MergedTextIndex._ranked", "best_texts"),
     _probe("geo index", "query.execution.geo_search:geo_radius_scan", "within_distance"),
     _probe("geo index, nearest first", "query.execution.geo_search:geo_nearest_scan", "nearest_places"),
     _probe("projection pushdown", "query.documents.decoding:FieldReader.scan", "scan"),
@@ -163,7 +163,7 @@ LARGE_OUTCOMES: Final = (
 
 PLANTED_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "stale-files": {"themis_server.storage.watch:WriteWatch.between": []},
-    "incomplete-index": {"themis_server.worker.secondary_indexes:IndexReader.lookup_keys": []},
+    "incomplete-index": {"themis_server.worker.reads.secondary_indexes:IndexReader.lookup_keys": []},
 }
 """Faults that the tester must find: functions of the server, with what they return instead."""
 PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {

@@ -73,8 +73,8 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "query.graph.lookahead": {"_VERTICES_MAX": 2},
     "query.graph.traversal": {"_BATCH_MAX": 4},
     "query.spill.space": {"_SPILL_AT": -1, "_GROWTH_MIN": -1},  # every operator spills from its first check on
-    "worker.columns": {"_BATCH_ROWS": 9, "_LONG_SCAN_ROWS": 9, "_TESTED_VALUES_MAX": 5},
-    "worker.secondary_indexes": {
+    "worker.reads.columns": {"_BATCH_ROWS": 9, "_LONG_SCAN_ROWS": 9, "_TESTED_VALUES_MAX": 5},
+    "worker.reads.secondary_indexes": {
         "_BATCH_MAX": 8,
         "_FIRST_EQUAL_BATCH": 2,
         "MATCHES_ALWAYS_ALLOWED": 5,

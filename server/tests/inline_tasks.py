@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from themis_server.storage.engine import Engine
 from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
-from themis_server.worker.bulk import LocalSession, Session
+from themis_server.worker.bulk.tasks import LocalSession, Session
 
 T = TypeVar("T")
 

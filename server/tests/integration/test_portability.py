@@ -54,7 +54,7 @@ def test_files_memory_and_orphans_have_fallbacks(another_unix: dict[str, str]) -
     program = """
 import os, time
 from themis_server import portability
-from themis_server.worker.memory import MemoryLimit, ProcessMemory
+from themis_server.worker.processes.memory import MemoryLimit, ProcessMemory
 with portability.anonymous_file("test") as file:
     portability.allocate(file.fileno(), (1 << 20) + 1)
     portability.sync_data(file.fileno())

@@ -24,7 +24,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.storage.attributes import is_ordinary_document
-from themis_server.worker.offload import OffloadLimitError, offload
+from themis_server.worker.processes.offload import OffloadLimitError, offload
 
 T = TypeVar("T")
 

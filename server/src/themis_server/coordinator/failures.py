@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcom
 from themis_server.observability.log import get_logger
 from themis_server.query.errors import Number
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import InternalFailure, Outcome, OutOfMemory, QueryFailure, RequestFailure
+from themis_server.worker.protocol.messages import InternalFailure, Outcome, OutOfMemory, QueryFailure, RequestFailure
 
 _SYNTAX_ERRORS: Final = (Number.PARSE, Number.EMPTY)
 _DOCUMENT_ERRORS: Final = {

@@ -57,8 +57,8 @@ from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 from themis_server.shard.snapshots.views import VIEWS_MAX
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import LanguageDescription, Rows
 from themis_server.worker.pool import WorkerPool
+from themis_server.worker.protocol.messages import LanguageDescription, Rows
 
 T = TypeVar("T")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from themis_server.coordinator.request import QueryRequest
-from themis_server.worker.messages import Rows
+from themis_server.worker.protocol.messages import Rows
 
 
 class ResultBatch(NamedTuple):

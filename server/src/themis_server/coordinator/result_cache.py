@@ -24,7 +24,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.shard.consistency.read_guard import is_strong
-from themis_server.worker.messages import Rows
+from themis_server.worker.protocol.messages import Rows
 
 RUNTIME_MIN_S: Final = 0.002
 """A faster query costs less to rerun than to fetch its collections' versions from all shards."""

@@ -32,7 +32,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
-from themis_server.worker.column_messages import NOT_WRITTEN, DerivedFileInfo
+from themis_server.worker.protocol.column_messages import NOT_WRITTEN, DerivedFileInfo
 
 _NAMES_MAX: Final = 32
 _COLLECTIONS_MAX: Final = 64

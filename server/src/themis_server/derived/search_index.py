@@ -34,8 +34,15 @@ from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import KeyReader
 from themis_server.storage.watch import WriteWatch
-from themis_server.worker.messages import BuildSegment, FlushKeys, IndexState, LogCursor, MergeSegments, WriteSegment
-from themis_server.worker.segment_reader import SegmentReader
+from themis_server.worker.protocol.messages import (
+    BuildSegment,
+    FlushKeys,
+    IndexState,
+    LogCursor,
+    MergeSegments,
+    WriteSegment,
+)
+from themis_server.worker.search.segment_reader import SegmentReader
 
 LOG_KEYS_MAX: Final = 2_000_000
 """If the flushes fall this far behind, the index is rebuilt."""

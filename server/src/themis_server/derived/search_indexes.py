@@ -23,7 +23,7 @@ from themis_server.indexes.formats import IndexKind
 from themis_server.indexes.segments import Part
 from themis_server.storage.pages import KeyReader
 from themis_server.storage.placement import slot_of
-from themis_server.worker.messages import FindSearchIndex, IndexState
+from themis_server.worker.protocol.messages import FindSearchIndex, IndexState
 
 IMPLICIT_MAX: Final = 64
 """For each kind; one more deletes the least recently used."""

@@ -12,7 +12,8 @@ from themis_server.derived import manifest
 from themis_server.derived.manifest import SegmentFile
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import (
+from themis_server.worker.pool import WorkerPool
+from themis_server.worker.protocol.messages import (
     InternalFailure,
     Reply,
     ReportProgress,
@@ -23,7 +24,6 @@ from themis_server.worker.messages import (
     WriteSegment,
     make_reply,
 )
-from themis_server.worker.pool import WorkerPool
 
 _JOBS_MAX: Final = 2
 """For each type of job, so that a long merge delays neither a flush nor another index."""

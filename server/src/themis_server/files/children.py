@@ -20,7 +20,7 @@ import msgspec
 from themis_server.files.messages import ChildTask, Start
 from themis_server.files.spool import Spool
 from themis_server.security.rights import Principal
-from themis_server.worker.launcher import ChildProcess
+from themis_server.worker.processes.launcher import ChildProcess
 
 _SDK: Final = Path(__file__).parent.parent / "_sdk"
 """The wheel's bundled copy of themis-python (hatch_build.py). A source tree uses the installed package instead."""

@@ -28,7 +28,7 @@ from themis_server.replication.snapshot.source import Source
 from themis_server.replication.thread import DriverThread
 from themis_server.storage.engine import EngineError
 from themis_server.threads import finish_in_thread
-from themis_server.worker.pinned_view import PinnedView
+from themis_server.worker.bulk.pinned_view import PinnedView
 
 PROBE: Final = "repair.probe"
 OPEN: Final = "repair.open"

@@ -21,7 +21,7 @@ from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
 from themis_server.threads import finish_in_thread
-from themis_server.worker.bulk import BulkTasks
+from themis_server.worker.bulk.tasks import BulkTasks
 
 T = TypeVar("T")
 

@@ -19,7 +19,7 @@ from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.export import export_load, verify_page
 from themis_server.threads import finish_in_thread
-from themis_server.worker.bulk import BulkTasks, Session
+from themis_server.worker.bulk.tasks import BulkTasks, Session
 
 Ranges: TypeAlias = list[tuple[bytes, bytes]]
 SliceReader: TypeAlias = Callable[[bytes, bytes], list[tuple[bytes, bytes]]]

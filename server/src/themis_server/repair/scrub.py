@@ -26,7 +26,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.threads import finish_in_thread
-from themis_server.worker.bulk import BulkTasks
+from themis_server.worker.bulk.tasks import BulkTasks
 
 _CHECK_S: Final = 10.0
 _PIECE_BYTES: Final = 1 << 20

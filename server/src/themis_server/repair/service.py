@@ -44,7 +44,7 @@ from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
 from themis_server.threads import finish_in_thread
-from themis_server.worker.bulk import BulkTasks
+from themis_server.worker.bulk.tasks import BulkTasks
 
 T = TypeVar("T")
 

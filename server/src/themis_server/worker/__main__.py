@@ -10,9 +10,9 @@ from themis_server.observability.confidential import hide_user_data
 from themis_server.query import engine
 from themis_server.query.values.patterns import set_match_timeout
 from themis_server.storage.binding import load_extension
-from themis_server.worker.child_setup import attach
-from themis_server.worker.fork_server import ENCRYPTED, ForkServer
 from themis_server.worker.process import run_worker
+from themis_server.worker.processes.child_setup import attach
+from themis_server.worker.processes.fork_server import ENCRYPTED, ForkServer
 
 _RECURSION_LIMIT: Final = 10_000
 """Plans are walked recursively, and the parser accepts chains of 500 operators and 100 levels of nesting."""

@@ -10,8 +10,8 @@ from typing import Final, TypeAlias, cast
 from themis_server.observability.log import get_logger
 from themis_server.portability import memory_of
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.memory_messages import MemoryRequest, UnmapFiles
-from themis_server.worker.messages import (
+from themis_server.worker.protocol.memory_messages import MemoryRequest, UnmapFiles
+from themis_server.worker.protocol.messages import (
     LENGTH_BYTES,
     CloseQuery,
     Command,

@@ -22,7 +22,7 @@ from typing import Final, Protocol
 from themis_server.indexes.derived_files import PIECE_BYTES, EncryptedFiles
 from themis_server.portability import memory_file, shared_path
 from themis_server.security.data_keys import DataKeys
-from themis_server.worker.memory_messages import LocateCopy, MemoryRefusal, MemoryRequest, ReserveMemory
+from themis_server.worker.protocol.memory_messages import LocateCopy, MemoryRefusal, MemoryRequest, ReserveMemory
 
 _SWEEP_S: Final = 1.0
 """How often the node looks for copies whose files were deleted."""

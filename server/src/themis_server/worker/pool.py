@@ -14,8 +14,8 @@ from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles
 from themis_server.observability.log import get_logger
 from themis_server.worker.connection import WorkerConnection
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
-from themis_server.worker.launcher import ChildProcess
+from themis_server.worker.processes.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
+from themis_server.worker.processes.launcher import ChildProcess
 
 IDLE_TIMEOUT_S: Final = 30.0
 _END_WAIT_S: Final = 5.0

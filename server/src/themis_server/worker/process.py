@@ -30,15 +30,13 @@ from themis_server.query.store import Store
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage import exact_json
 from themis_server.storage.engine import CorruptionError
-from themis_server.worker import memory
 from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
-from themis_server.worker.channel import Channel, RequestError
-from themis_server.worker.columns import ColumnProvider
-from themis_server.worker.index_verification import verify_index
 from themis_server.worker.language import describe_language
-from themis_server.worker.memory_messages import UnmapFiles
-from themis_server.worker.messages import (
+from themis_server.worker.processes import memory
+from themis_server.worker.protocol.channel import Channel, RequestError
+from themis_server.worker.protocol.memory_messages import UnmapFiles
+from themis_server.worker.protocol.messages import (
     DescribeLanguage,
     FromWorker,
     InternalFailure,
@@ -55,12 +53,14 @@ from themis_server.worker.messages import (
     VerifyIndex,
     WriteSegment,
 )
-from themis_server.worker.open_files import OpenColumnFiles
-from themis_server.worker.query_view import QueryView
-from themis_server.worker.search_indexes import OpenIndexes, SearchIndexProvider
-from themis_server.worker.segment_writer import write_segment
-from themis_server.worker.shared_memory import NodeMemory
-from themis_server.worker.snapshot import SnapshotSource
+from themis_server.worker.reads.columns import ColumnProvider
+from themis_server.worker.reads.index_verification import verify_index
+from themis_server.worker.reads.open_files import OpenColumnFiles
+from themis_server.worker.reads.query_view import QueryView
+from themis_server.worker.reads.shared_memory import NodeMemory
+from themis_server.worker.reads.snapshot import SnapshotSource
+from themis_server.worker.search.indexes import OpenIndexes, SearchIndexProvider
+from themis_server.worker.search.segment_writer import write_segment
 from themis_server.worker.store import NodeStore
 
 _NS_PER_MS: Final = 1_000_000

@@ -35,12 +35,10 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.keys import UUID_BYTES
-from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
-from themis_server.worker.channel import Channel
-from themis_server.worker.columns import ColumnProvider
-from themis_server.worker.fulltext import MergedTextIndex, fields_of
-from themis_server.worker.messages import (
+from themis_server.worker.protocol import replies
+from themis_server.worker.protocol.channel import Channel
+from themis_server.worker.protocol.messages import (
     CountEntities,
     EndScan,
     Fetch,
@@ -53,15 +51,17 @@ from themis_server.worker.messages import (
     ReadPoints,
     RoutingRequest,
 )
-from themis_server.worker.neighbor_search import PREFILTERED_MIN, NeighborSearch
-from themis_server.worker.query_view import QueryView
-from themis_server.worker.read_progress import reporting_to
-from themis_server.worker.remote_scan import RemoteScan
-from themis_server.worker.routed_lookups import RoutedLookups
-from themis_server.worker.row_mask import FindColumns, SearchMask
-from themis_server.worker.search_indexes import SearchIndexProvider
-from themis_server.worker.snapshot import Snapshot
-from themis_server.worker.statistics import WorkerStatistics
+from themis_server.worker.reads.columns import ColumnProvider
+from themis_server.worker.reads.query_view import QueryView
+from themis_server.worker.reads.read_progress import reporting_to
+from themis_server.worker.reads.remote_scan import RemoteScan
+from themis_server.worker.reads.routed_lookups import RoutedLookups
+from themis_server.worker.reads.snapshot import Snapshot
+from themis_server.worker.reads.statistics import WorkerStatistics
+from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
+from themis_server.worker.search.indexes import SearchIndexProvider
+from themis_server.worker.search.neighbor_search import PREFILTERED_MIN, NeighborSearch
+from themis_server.worker.search.row_mask import FindColumns, SearchMask
 from themis_server.worker.write_clients import CommitClient, InspectorClient
 
 T = TypeVar("T")

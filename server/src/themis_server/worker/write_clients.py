@@ -18,11 +18,10 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.storage.writes import Write
-from themis_server.worker import replies
 from themis_server.worker.backoff import Backoff
-from themis_server.worker.channel import Channel
-from themis_server.worker.query_view import QueryView
-from themis_server.worker.write_messages import (
+from themis_server.worker.protocol import replies
+from themis_server.worker.protocol.channel import Channel
+from themis_server.worker.protocol.write_messages import (
     ChangesRequest,
     ChildrenRequest,
     CommitRequest,
@@ -39,6 +38,7 @@ from themis_server.worker.write_messages import (
     TimeLimitExtension,
     ValidationRequest,
 )
+from themis_server.worker.reads.query_view import QueryView
 
 
 class CommitClient(msgspec.Struct, eq=False):

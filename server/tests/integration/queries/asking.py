@@ -80,7 +80,7 @@ class Asking:
     def fork_server(self) -> int:
         """Return the process that workers are forked from."""
         commands = {pid: Path(f"/proc/{pid}/cmdline").read_bytes() for pid in children(self.node.pid)}
-        (found,) = [pid for pid, command in commands.items() if b"worker.bulk_process" not in command]
+        (found,) = [pid for pid, command in commands.items() if b"worker.bulk.process" not in command]
         return found
 
     def workers(self) -> list[int]:

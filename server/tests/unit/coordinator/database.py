@@ -34,13 +34,13 @@ from themis_server.metadata.ddl import indexes
 from themis_server.observability.instruments import Instruments
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.watch import WriteWatch
-from themis_server.worker.channel import RequestError
-from themis_server.worker.messages import (
+from themis_server.worker.protocol.channel import RequestError
+from themis_server.worker.protocol.messages import (
     ErrorReply,
     Request,
 )
+from themis_server.worker.protocol.write_messages import CommitRequest
 from themis_server.worker.store import NodeStore
-from themis_server.worker.write_messages import CommitRequest
 
 
 class ServedState(MemoryEngine):

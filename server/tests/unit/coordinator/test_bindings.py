@@ -13,8 +13,8 @@ from themis_server.coordinator.writes import committer
 from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
-from themis_server.worker.messages import Gather
-from themis_server.worker.write_messages import CommitRequest
+from themis_server.worker.protocol.messages import Gather
+from themis_server.worker.protocol.write_messages import CommitRequest
 
 pytestmark = pytest.mark.slow
 LIVE = {f"k{n}": {"n": n} for n in range(12)}

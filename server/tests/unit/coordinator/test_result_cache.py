@@ -13,7 +13,7 @@ from themis_server.coordinator.result_cache import ResultCache
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
-from themis_server.worker.messages import Rows
+from themis_server.worker.protocol.messages import Rows
 
 _ASKED = QueryRequest(
     text="q", params=b"{}", namespace="app", rows_max=1, runtime_s=1, memory_bytes_max=1, idle_ttl_s=1, use_cache=True

@@ -24,7 +24,7 @@ from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.reads import probe_reader
-from themis_server.worker.snapshot import Snapshot
+from themis_server.worker.reads.snapshot import Snapshot
 from themis_server.worker.store import NodeStore
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]

@@ -22,7 +22,7 @@ from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.watch import WriteWatch
-from themis_server.worker.column_messages import DerivedFileInfo
+from themis_server.worker.protocol.column_messages import DerivedFileInfo
 
 MINE, OTHER = 1, 2
 

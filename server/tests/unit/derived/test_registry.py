@@ -12,7 +12,7 @@ from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.watch import WriteWatch
-from themis_server.worker.column_messages import NOT_WRITTEN
+from themis_server.worker.protocol.column_messages import NOT_WRITTEN
 
 HERE = ((1, 0), (2, 0))
 

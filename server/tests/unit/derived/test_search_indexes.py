@@ -28,9 +28,9 @@ from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.indexes.segments import Part
 from themis_server.statemachine.command import DropCollection
 from themis_server.storage import keys, values
-from themis_server.worker.messages import FindSearchIndex, SnapshotInfo, WriteSegment
-from themis_server.worker.segment_reader import SegmentReader
-from themis_server.worker.segment_writer import write_segment
+from themis_server.worker.protocol.messages import FindSearchIndex, SnapshotInfo, WriteSegment
+from themis_server.worker.search.segment_reader import SegmentReader
+from themis_server.worker.search.segment_writer import write_segment
 
 COLLECTION, NAMES = 1, ("text_en:a",)
 KEY = IndexKey("words", COLLECTION, NAMES)

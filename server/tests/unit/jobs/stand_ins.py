@@ -12,8 +12,8 @@ from server.tests.unit.coordinator.database import ServedChannel
 from server.tests.unit.query.helpers import run_query
 from themis_server._generated import models
 from themis_server.files.messages import CreateStaging, ImportStatus, IngestPiece
-from themis_server.worker.channel import RequestError
-from themis_server.worker.messages import Request, RequestFailure, Rows
+from themis_server.worker.protocol.channel import RequestError
+from themis_server.worker.protocol.messages import Request, RequestFailure, Rows
 from themis_server.worker.store import NodeStore
 
 

@@ -37,7 +37,7 @@ from themis_server.metadata.ddl import indexes
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.storage import keys
-from themis_server.worker.bulk import WorkerLost
+from themis_server.worker.bulk.tasks import WorkerLost
 
 __all__ = ["index_loads", "ingested"]
 pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("index_loads")]

@@ -25,7 +25,7 @@ from themis_server.statemachine.move_commands import ImportRun, PurgeRun
 from themis_server.storage import keys, values
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.runs.workspace import LocalWorkspace
-from themis_server.worker.bulk import WorkerLost
+from themis_server.worker.bulk.tasks import WorkerLost
 
 pytestmark = pytest.mark.medium
 

@@ -54,9 +54,9 @@ from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
 from themis_server.storage.writes import Write, WriteOp
-from themis_server.worker.columns import MergedColumns
-from themis_server.worker.fulltext import MergedTextIndex, fields_of
-from themis_server.worker.row_mask import SearchMask
+from themis_server.worker.reads.columns import MergedColumns
+from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
+from themis_server.worker.search.row_mask import SearchMask
 
 _PAGE = 100
 

@@ -12,7 +12,7 @@ from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.scatter.probes import KeyProbe, Matches, merge_matches
 from themis_server.shard.reads.probe_reader import ProbeReader
 from themis_server.storage import keys
-from themis_server.worker.secondary_indexes import IndexReader
+from themis_server.worker.reads.secondary_indexes import IndexReader
 
 _SHARDS = (1, 2, 3, 4)
 _NODES = ((1, 3), (2,), (4,))

@@ -13,7 +13,7 @@ from themis_server.query.buffers import compact
 from themis_server.query.executors import input_progress
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.writes import seen_versions
-from themis_server.worker.read_progress import ReadProgress
+from themis_server.worker.reads.read_progress import ReadProgress
 
 pytestmark = pytest.mark.medium
 

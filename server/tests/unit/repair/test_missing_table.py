@@ -8,8 +8,8 @@ import msgspec
 import pytest
 
 from server.tests.unit.repair.tables import EVERYTHING, key, largest_table, write
-from themis_server.worker.messages import SnapshotInfo
-from themis_server.worker.snapshot import SnapshotSource
+from themis_server.worker.protocol.messages import SnapshotInfo
+from themis_server.worker.reads.snapshot import SnapshotSource
 
 pytestmark = pytest.mark.medium
 

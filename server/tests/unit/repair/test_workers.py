@@ -13,7 +13,7 @@ from themis_server.repair import ranges
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.replacement import Replacement
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 
 pytestmark = pytest.mark.medium
 

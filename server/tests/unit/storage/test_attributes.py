@@ -169,7 +169,7 @@ def test_whatever_is_stored_is_read_or_rejected(stored: bytes, names: list[str])
 _EATER = """
 import resource
 from themis_server.storage import attributes, values
-from themis_server.worker.memory import ProcessMemory
+from themis_server.worker.processes.memory import ProcessMemory
 
 reader, page, kept = attributes.READER(["a"]), [values.pack(1, b'{"a":FORM}')] * COUNT, []
 resource.setrlimit(resource.RLIMIT_DATA, (ProcessMemory().usage().data + (16 << 20), resource.RLIM_INFINITY))

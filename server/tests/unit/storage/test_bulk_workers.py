@@ -18,8 +18,8 @@ from themis_server.security.encrypted_files import data_key_number
 from themis_server.storage.engine import CorruptRun, EngineError, Overlay, ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.worker.bulk import SMALL_BYTES, WorkerLost
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
+from themis_server.worker.bulk.tasks import SMALL_BYTES, WorkerLost
 from tools import tree
 
 pytestmark = pytest.mark.medium

@@ -19,9 +19,9 @@ from themis_server.storage.runs.pages import decode_page
 from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.storage.tuning import Role
 from themis_server.storage.watch import WriteWatches
-from themis_server.worker import pinned_view
-from themis_server.worker.bulk import LocalSession
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk import pinned_view
+from themis_server.worker.bulk.pool import BulkPool
+from themis_server.worker.bulk.tasks import LocalSession
 
 pytestmark = pytest.mark.medium
 

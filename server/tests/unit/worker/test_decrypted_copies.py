@@ -19,7 +19,7 @@ from themis_server.indexes.derived_files import PIECE_BYTES, EncryptedFiles
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import EncryptedWriter
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.memory_messages import KeepCopies, LocateCopy, MemoryRefusal, ReserveMemory
+from themis_server.worker.protocol.memory_messages import KeepCopies, LocateCopy, MemoryRefusal, ReserveMemory
 
 BUDGET = 3 * PIECE_BYTES
 

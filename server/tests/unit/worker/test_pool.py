@@ -18,8 +18,15 @@ from server.tests.encryption import encrypting_binding
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.messages import IndexReport, LanguageDescription, Reply, Request, SnapshotInfo, VerifyIndex
 from themis_server.worker.pool import WorkerPool
+from themis_server.worker.protocol.messages import (
+    IndexReport,
+    LanguageDescription,
+    Reply,
+    Request,
+    SnapshotInfo,
+    VerifyIndex,
+)
 
 pytestmark = pytest.mark.medium
 

@@ -7,8 +7,8 @@ import threading
 
 import pytest
 
-from themis_server.worker.launcher import ChildProcess
 from themis_server.worker.pool import WorkerPool
+from themis_server.worker.processes.launcher import ChildProcess
 
 pytestmark = pytest.mark.medium
 

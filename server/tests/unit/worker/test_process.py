@@ -22,7 +22,8 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.worker.messages import (
+from themis_server.worker.process import run_worker
+from themis_server.worker.protocol.messages import (
     LENGTH_BYTES,
     CloseQuery,
     EndScan,
@@ -51,7 +52,6 @@ from themis_server.worker.messages import (
     encode_frame,
     make_reply,
 )
-from themis_server.worker.process import run_worker
 
 # Python warns of a fork while there are threads, which tests before these may have left.
 pytestmark = [

@@ -31,7 +31,7 @@ from themis_server.timeseries.points import Series
 from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
 from themis_server.timeseries.protobuf import InvalidMessage
 from themis_server.timeseries.rows import SERIES_MODEL
-from themis_server.worker.offload import OffloadLimitError, offload
+from themis_server.worker.processes.offload import OffloadLimitError, offload
 
 _NS_PER_MS: Final = 1_000_000
 _INLINE_BYTES_MAX: Final = 64 << 10

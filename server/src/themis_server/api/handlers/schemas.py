@@ -33,7 +33,7 @@ from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
-from themis_server.worker.offload import OffloadLimitError
+from themis_server.worker.processes.offload import OffloadLimitError
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)

@@ -25,7 +25,7 @@ from themis_server.timeseries.json_input import InvalidValues, parse_points, par
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.tags import TAGS_MAX
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
-from themis_server.worker.offload import OffloadLimitError, offload
+from themis_server.worker.processes.offload import OffloadLimitError, offload
 
 _POINTS_MAX: Final = 100_000
 _INLINE_POINTS_MAX: Final = 20_000

@@ -12,8 +12,8 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.record import Job, counted
 from themis_server.jobs.resumer import JobCanceledError, JobDoneError, JobFailedError
-from themis_server.worker.messages import ErrorReply, Reply, Request
-from themis_server.worker.write_messages import CommitRequest, ProgressReport, TimeLimitExtension
+from themis_server.worker.protocol.messages import ErrorReply, Reply, Request
+from themis_server.worker.protocol.write_messages import CommitRequest, ProgressReport, TimeLimitExtension
 
 _PAUSE_POINTS: Final = (CommitRequest, ProgressReport, TimeLimitExtension)
 """The worker waits for these, so it cannot be back in the pool while one is held up."""

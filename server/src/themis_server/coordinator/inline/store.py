@@ -47,11 +47,11 @@ from themis_server.storage.placement import (
     slot_of,
 )
 from themis_server.storage.writes import Write
-from themis_server.worker.columns import MergedColumns
-from themis_server.worker.fulltext import MergedTextIndex, fields_of
-from themis_server.worker.neighbor_search import BudgetExceeded
-from themis_server.worker.row_mask import SearchMask
-from themis_server.worker.secondary_indexes import IndexReader
+from themis_server.worker.reads.columns import MergedColumns
+from themis_server.worker.reads.secondary_indexes import IndexReader
+from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
+from themis_server.worker.search.neighbor_search import BudgetExceeded
+from themis_server.worker.search.row_mask import SearchMask
 
 _UUID: Final = slice(-16, None)
 _SINGLE_READS_MAX: Final = 3

@@ -19,7 +19,7 @@ from themis_server import query
 from themis_server.admission.token_bucket import TokenBucket
 from themis_server.indexes.fulltext import analyzers
 from themis_server.query.codegen.compiler import SOURCE_NAME
-from themis_server.worker import fulltext
+from themis_server.worker.search import fulltext
 
 _INTERRUPTIBLE: Final = (
     SOURCE_NAME,

@@ -14,10 +14,10 @@ from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import VectorQuery
 from themis_server.storage.pages import KeyReader, Pair
-from themis_server.worker.columns import MergedColumns
-from themis_server.worker.neighbor_search import PREFILTERED_MIN, NeighborSearch
-from themis_server.worker.open_files import OpenColumnFiles
-from themis_server.worker.row_mask import SearchMask
+from themis_server.worker.reads.columns import MergedColumns
+from themis_server.worker.reads.open_files import OpenColumnFiles
+from themis_server.worker.search.neighbor_search import PREFILTERED_MIN, NeighborSearch
+from themis_server.worker.search.row_mask import SearchMask
 
 _NUMBERS_MAX: Final = 16_000_000
 """The budget of multiplications: about two milliseconds, which is what handing a search to a worker costs."""

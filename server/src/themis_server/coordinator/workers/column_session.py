@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls, WatchMarks
-from themis_server.worker.column_messages import (
+from themis_server.worker.protocol.column_messages import (
     DerivedFileInfo,
     FindColumns,
     ReportColumnsBuilt,

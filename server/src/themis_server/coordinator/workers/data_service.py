@@ -49,8 +49,8 @@ from themis_server.query.store import Collection, CommitResult, CommitStatus, Fr
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
-from themis_server.worker.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
-from themis_server.worker.messages import (
+from themis_server.worker.protocol.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
+from themis_server.worker.protocol.messages import (
     CountEntities,
     EndScan,
     ErrorReply,
@@ -81,8 +81,13 @@ from themis_server.worker.messages import (
     WatchSearchIndex,
     make_reply,
 )
-from themis_server.worker.statistics_messages import CollectionSummary, DiveRequest, SampleRequest, StatisticsRequest
-from themis_server.worker.write_messages import (
+from themis_server.worker.protocol.statistics_messages import (
+    CollectionSummary,
+    DiveRequest,
+    SampleRequest,
+    StatisticsRequest,
+)
+from themis_server.worker.protocol.write_messages import (
     ChangesRequest,
     ChildrenRequest,
     CommitRequest,

@@ -21,8 +21,8 @@ from themis_server.peer.identity import Identity
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import IndexReport, RequestFailure, VerifyIndex
 from themis_server.worker.pool import WorkerPool
+from themis_server.worker.protocol.messages import IndexReport, RequestFailure, VerifyIndex
 
 VERIFY: Final = "index.verify"
 _TIMEOUT_S: Final = 3600.0

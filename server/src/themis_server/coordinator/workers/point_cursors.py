@@ -12,7 +12,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.series.cursor import PointCursor
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.timeseries.json_output import as_json
-from themis_server.worker.messages import ReadPoints
+from themis_server.worker.protocol.messages import ReadPoints
 
 
 class PointCursors:

@@ -31,8 +31,8 @@ from themis_server.coordinator.workers.data_service import QueryDataService
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.query.routing import Strategy
 from themis_server.worker.connection import RequestHandler, WorkerConnection, WorkerLost
-from themis_server.worker.messages import Lookahead, Outcome, QueryFailure, RequestFailure, Rows, RunQuery
 from themis_server.worker.pool import WorkerPool
+from themis_server.worker.protocol.messages import Lookahead, Outcome, QueryFailure, RequestFailure, Rows, RunQuery
 
 Work: TypeAlias = Callable[[WorkerConnection], Coroutine[Any, Any, Outcome]]
 State: TypeAlias = Literal["waiting", "running", "idle", "ended", "failed", "stopped"]

@@ -45,7 +45,7 @@ from themis_server.query.store import (
 )
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.worker.write_messages import (
+from themis_server.worker.protocol.write_messages import (
     ChangesRequest,
     DocumentLock,
     LastWriteRequest,

@@ -17,8 +17,8 @@ from themis_server.files.child.reading import read
 from themis_server.files.messages import ChildMessage, ListRows, Start, WriteCsv
 from themis_server.observability.confidential import hide_user_data
 from themis_server.security.data_keys import THROWAWAY, DataKeys
-from themis_server.worker.child_setup import attach
-from themis_server.worker.memory import MemoryLimit, ProcessMemory
+from themis_server.worker.processes.child_setup import attach
+from themis_server.worker.processes.memory import MemoryLimit, ProcessMemory
 
 
 def main() -> None:

@@ -18,7 +18,7 @@ from themis_server.schema.validator import Violation
 from themis_server.statemachine import patch
 from themis_server.statemachine.command import VIOLATED, Write, WriteOp
 from themis_server.storage import values
-from themis_server.worker.offload import OffloadLimitError
+from themis_server.worker.processes.offload import OffloadLimitError
 
 _REPORTED_MAX: Final = 3
 

@@ -20,7 +20,7 @@ from themis_server.storage.engine import BatchReader, EngineError, Reader
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_of
 from themis_server.storage.table_files import TableFiles
-from themis_server.worker.messages import SnapshotInfo
+from themis_server.worker.protocol.messages import SnapshotInfo
 
 _FLUSHED_BYTES_MIN: Final = 16 << 20
 _FLUSH_EVERY_S: Final = 10.0

@@ -35,8 +35,8 @@ from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, ViewLost
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.threads import finish_in_thread
-from themis_server.worker.bulk import WorkerLost
-from themis_server.worker.pinned_view import PinnedView, PinRanges
+from themis_server.worker.bulk.pinned_view import PinnedView, PinRanges
+from themis_server.worker.bulk.tasks import WorkerLost
 
 T = TypeVar("T")
 

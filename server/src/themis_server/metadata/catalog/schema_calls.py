@@ -20,7 +20,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.schemas import Schema, decode
 from themis_server.schema.defaults import TooLarge
 from themis_server.storage.writes import Write, WriteOp
-from themis_server.worker.offload import OffloadLimitError, offload
+from themis_server.worker.processes.offload import OffloadLimitError, offload
 
 T = TypeVar("T")
 

@@ -14,7 +14,7 @@ from themis_server.metadata.catalog.schemas import Schema
 from themis_server.schema.backfill import Backfill
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.generated import with_values
-from themis_server.worker.offload import OffloadLimitError
+from themis_server.worker.processes.offload import OffloadLimitError
 
 
 class Finding(NamedTuple):

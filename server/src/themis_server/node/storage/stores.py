@@ -35,7 +35,7 @@ from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.tuning import Role
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 
 StartCheck: TypeAlias = Callable[[Config, Identity, Databases, DataKeys | None], None]
 

@@ -31,7 +31,7 @@ from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -14,7 +14,7 @@ from themis_server.api.handlers.encryption import EncryptionHandlers
 from themis_server.jobs.registry import JobRegistry
 from themis_server.node.wiring.components import Components
 from themis_server.peer import Handler
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 from themis_server.worker.pool import WorkerPool
 
 

@@ -15,8 +15,8 @@ from themis_server.replication.snapshot.manifest import Manifest, encode, format
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
-from themis_server.worker.bulk_pool import BulkPool
-from themis_server.worker.pinned_view import PinnedView
+from themis_server.worker.bulk.pinned_view import PinnedView
+from themis_server.worker.bulk.pool import BulkPool
 
 _UNUSED_S = 1.0
 """How long a new, still unused pin is safe from eviction; its Raft message follows in the same iteration."""

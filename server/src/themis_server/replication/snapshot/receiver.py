@@ -30,7 +30,7 @@ from themis_server.replication.snapshot.manifest import (
 )
 from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
 from themis_server.storage.engine import DiskFull, Engine, EngineError
-from themis_server.worker.bulk import BulkTasks, WorkerLost
+from themis_server.worker.bulk.tasks import BulkTasks, WorkerLost
 
 _log = get_logger(__name__).limited()
 

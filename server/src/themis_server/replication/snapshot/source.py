@@ -8,7 +8,7 @@ from functools import partial
 from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals
 from themis_server.storage import keys
 from themis_server.storage.runs.export import Ranges, export_page
-from themis_server.worker.pinned_view import PinnedView
+from themis_server.worker.bulk.pinned_view import PinnedView
 
 
 class Source:

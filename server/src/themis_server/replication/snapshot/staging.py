@@ -18,7 +18,7 @@ from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage.engine import Engine
 from themis_server.storage.runs.workspace import LocalWorkspace
-from themis_server.worker.bulk import SMALL_BYTES, BulkTasks, LocalSession, Session, WorkerLost
+from themis_server.worker.bulk.tasks import SMALL_BYTES, BulkTasks, LocalSession, Session, WorkerLost
 
 _state_decoder = msgspec.msgpack.Decoder(MachineState)
 _log = get_logger(__name__).limited()

@@ -37,7 +37,7 @@ from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage.engine import CorruptionError, Engine, ViewLost
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 
 _METHOD: Final = "snap."
 _EXPIRE_EVERY_S: Final = 1.0

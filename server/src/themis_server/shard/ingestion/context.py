@@ -22,7 +22,7 @@ from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import SetIndexes
 from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.storage.engine import Engine
-from themis_server.worker.bulk import BulkTasks
+from themis_server.worker.bulk.tasks import BulkTasks
 
 T = TypeVar("T")
 

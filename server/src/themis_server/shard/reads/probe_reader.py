@@ -34,7 +34,7 @@ from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
 from themis_server.storage.placement import is_prefix_placed
-from themis_server.worker.secondary_indexes import SORTED_ENTRIES_MAX, IndexReader
+from themis_server.worker.reads.secondary_indexes import SORTED_ENTRIES_MAX, IndexReader
 
 Selector = Callable[[Selection, Sequence[Pair]], Sequence[bool] | None]
 """Returns whether each document is selected; None if it cannot tell."""

@@ -35,7 +35,7 @@ from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.engine import Overlay
-from themis_server.worker.messages import Rows
+from themis_server.worker.protocol.messages import Rows
 
 BY_KEY = "FOR u IN users FILTER u._key == @key RETURN u"
 KEYS = [uuid(1), uuid(2), "alice", 'Al "the" Ö\\']

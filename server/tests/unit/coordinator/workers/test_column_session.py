@@ -23,11 +23,11 @@ from themis_server.storage.engine import Overlay
 from themis_server.storage.pages import STEP, Pair, paged
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
-from themis_server.worker.column_messages import FindColumns, WatchCollections
-from themis_server.worker.columns import ColumnProvider
-from themis_server.worker.messages import Reply, make_reply
-from themis_server.worker.open_files import OpenColumnFiles
-from themis_server.worker.snapshot import Snapshot
+from themis_server.worker.protocol.column_messages import FindColumns, WatchCollections
+from themis_server.worker.protocol.messages import Reply, make_reply
+from themis_server.worker.reads.columns import ColumnProvider
+from themis_server.worker.reads.open_files import OpenColumnFiles
+from themis_server.worker.reads.snapshot import Snapshot
 
 COUNT = 2000
 KINDS = dict.fromkeys(range(4), COUNT // 4)

@@ -19,7 +19,7 @@ from themis_server.query.store import Collection, CommitResult, WriteOutcome, Wr
 from themis_server.storage import values
 from themis_server.storage.engine import DiskFull
 from themis_server.storage.writes import Write, WriteOp
-from themis_server.worker.messages import (
+from themis_server.worker.protocol.messages import (
     CountEntities,
     EndScan,
     ErrorReply,
@@ -33,7 +33,7 @@ from themis_server.worker.messages import (
     SnapshotInfo,
     ValidateSnapshot,
 )
-from themis_server.worker.write_messages import CommitRequest
+from themis_server.worker.protocol.write_messages import CommitRequest
 
 USERS = Collection(0, "users", "app", "document")
 

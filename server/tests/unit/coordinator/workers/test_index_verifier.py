@@ -3,7 +3,7 @@
 from unittest.mock import Mock
 
 from themis_server.coordinator.workers.index_verifier import IndexVerifier
-from themis_server.worker.messages import IndexReport
+from themis_server.worker.protocol.messages import IndexReport
 
 
 async def test_a_node_without_replicas_reports_none_and_needs_no_worker():

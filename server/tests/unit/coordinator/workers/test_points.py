@@ -12,7 +12,7 @@ from server.tests.unit.series_node import DAY_MS, SeriesNode
 from themis_server.gateway.series import cursor, field_names, source
 from themis_server.query.errors import QueryError
 from themis_server.timeseries import reading
-from themis_server.worker.messages import ReadPoints, Request
+from themis_server.worker.protocol.messages import ReadPoints, Request
 
 pytestmark = pytest.mark.medium
 

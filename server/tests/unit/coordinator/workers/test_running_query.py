@@ -22,7 +22,7 @@ from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.coordinator.workers.running_query import QueryServices, RunningQuery
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.worker.connection import WorkerLost
-from themis_server.worker.messages import Lookahead, Outcome, OutOfMemory, QueryFailure, RequestFailure, Rows
+from themis_server.worker.protocol.messages import Lookahead, Outcome, OutOfMemory, QueryFailure, RequestFailure, Rows
 
 EXTRA = msgspec.json.encode(
     models.QueryExtra(

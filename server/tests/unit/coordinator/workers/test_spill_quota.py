@@ -12,7 +12,7 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.workers.spill_quota import SpillQuota
 from themis_server.errors import ThemisServerError
 from themis_server.observability.instruments import Instruments
-from themis_server.worker.messages import ErrorReply, ReserveSpill
+from themis_server.worker.protocol.messages import ErrorReply, ReserveSpill
 
 
 def test_a_query_may_not_spill_near_the_reserve_of_the_disk(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ from server.tests.unit.gateway.references import RESTRICT, foreign_key
 from server.tests.unit.inprocess import InProcess
 from themis_server.query.commit.reads import READS_MAX
 from themis_server.query.transactions import read_set
-from themis_server.worker.write_messages import RequirementsRequest
+from themis_server.worker.protocol.write_messages import RequirementsRequest
 
 pytestmark = pytest.mark.medium
 

@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.coordinator.query_cluster import five_nodes
 from themis_server.shard.remote import MUTATE, TRANSACT
-from themis_server.worker.write_messages import DocumentLock
+from themis_server.worker.protocol.write_messages import DocumentLock
 
 pytestmark = pytest.mark.medium
 

@@ -16,9 +16,9 @@ from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.query.buffers import compact, records
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
-from themis_server.worker.channel import RequestError
-from themis_server.worker.messages import Fetch
-from themis_server.worker.write_messages import DocumentLock, RequirementsRequest
+from themis_server.worker.protocol.channel import RequestError
+from themis_server.worker.protocol.messages import Fetch
+from themis_server.worker.protocol.write_messages import DocumentLock, RequirementsRequest
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium

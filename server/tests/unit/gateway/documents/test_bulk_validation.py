@@ -13,7 +13,7 @@ from themis_server.gateway.writes import path as write
 from themis_server.metadata.catalog import schema_calls
 from themis_server.storage import values
 from themis_server.storage.writes import WriteOp
-from themis_server.worker.offload import OffloadLimitError
+from themis_server.worker.processes.offload import OffloadLimitError
 
 pytestmark = pytest.mark.medium
 

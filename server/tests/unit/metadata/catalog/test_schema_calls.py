@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.schema_calls import InlineCostError, call, c
 from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.shard.background.schema_validation import SchemaScanner
 from themis_server.statemachine.command import Write, WriteOp
-from themis_server.worker import offload
+from themis_server.worker.processes import offload
 
 
 def _of(subschema: dict[str, Any], **definitions: Any) -> SchemaRecord:

@@ -139,7 +139,7 @@ def test_the_memory_limit_is_an_error_and_no_abort(statement):
     script = f"""
 from itertools import count, cycle
 from themis_native import KeySet, Merge, RunBuilder
-from themis_server.worker.memory import MemoryLimit, ProcessMemory
+from themis_server.worker.processes.memory import MemoryLimit, ProcessMemory
 builder, shared = RunBuilder([False]), []
 builder.fill((["key", 1, [dict(a=(n / 7, str(n), bytes(n)))]] for n in range(99)), 1 << 20)
 run = builder.finish(1000, 99)

@@ -35,7 +35,7 @@ from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.rocks_view import RocksView
 from themis_server.storage.tuning import Role
-from themis_server.worker.bulk_pool import BulkPool
+from themis_server.worker.bulk.pool import BulkPool
 
 pytestmark = pytest.mark.medium
 

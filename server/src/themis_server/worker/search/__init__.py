@@ -1,0 +1,8 @@
+"""Vector and full-text search in the segments of an index. `derived` decides when segments are built.
+
+indexes           finds a query's indexes, which `segment_reader` keeps current
+segment_writer    builds, flushes and merges their segments, as background jobs
+neighbor_search   the k-nearest-neighbor search
+fulltext          the text search
+row_mask          the rows of either search that can pass a query's filters
+"""
