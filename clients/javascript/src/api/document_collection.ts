@@ -196,9 +196,9 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
   ): Promise<DocumentPath[]> {
     const bound = bindOptions(this.#inNamespace(options), { edgeType: this.name });
     const paths = await orEmpty(this.#methods.graphPaths(start, target, bound));
-    return paths.map(({ nodes, edges, node_ids, edge_ids, weight }) => ({
-      nodes: node_ids ?? nodes,
-      edges: edge_ids ?? edges,
+    return paths.map(({ node_ids, edge_ids, weight }) => ({
+      nodes: node_ids as readonly string[],
+      edges: edge_ids as readonly string[],
       weight,
     }));
   }

@@ -53,7 +53,7 @@ function closingQuote(text: string, opening: number): number {
 }
 
 /** The JSON of the object with these members. */
-export function objectOf(members: Members): string {
+function objectOf(members: Members): string {
   return `{${Array.from(members, ([name, value]) => `${JSON.stringify(name)}:${value}`).join(",")}}`;
 }
 
