@@ -39,6 +39,9 @@ const ARGUMENTS = {
   run: () => {},
 };
 
+// These are checked before the names are.
+const OPTIONS = { fields: [], facets: [], filter: {}, timeout: 1000, signal: new AbortController().signal };
+
 /** Each declared signature that ends in options: the method, valid leading arguments, and the declared option names. */
 function* signatures(className) {
   const type = checker.getDeclaredTypeOfSymbol(exported.find(({ name }) => name === className));
@@ -72,7 +75,7 @@ for (const [className, open] of Object.entries({
         return method === "iterate" ? result.next() : result;
       };
       // The first unknown name is reported, so this also shows that the declared ones are accepted.
-      const options = { ...Object.fromEntries(declared.map((name) => [name, "default"])), no_such: 1 };
+      const options = { ...Object.fromEntries(declared.map((name) => [name, OPTIONS[name] ?? "default"])), no_such: 1 };
       await assert.rejects(call(options), /ConfigurationError: unsupported option no_such/, method);
       await assert.rejects(call(new Map()), /ConfigurationError: options must be a plain object/, method);
       assert.deepEqual(requests, [], method);

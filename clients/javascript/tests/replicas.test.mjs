@@ -364,6 +364,14 @@ for (const code of ["lag_exceeded", "session_not_reached"]) {
   });
 }
 
+test("a 503 to HEAD without a code is retried at the leader", async (t) => {
+  const refusal = { status: 503, headers: { "retry-after": "9" }, body: new Uint8Array() };
+  const options = { consistency: "eventual", datacenter: "west", timeout: 5000 };
+  const { client, nodes } = cluster(t, (_, count) => (count === 1 ? refusal : found()), options);
+  assert.equal(await client.exists("document", "users", newUuid()), true);
+  assert.match(nodes(), /^[bc]a$/);
+});
+
 test("replica lag errors have specific classes and fields", async (t) => {
   const members = { limit: 50, lag_ms: 300 };
   const { client } = cluster(t, () => problemResponse(503, "lag_exceeded", { members }));

@@ -224,10 +224,10 @@ live("conversions that would change or misorder a value are refused", async (db)
   assert.equal(await c.count({ text: 10n }), 1);
 });
 
-live("a range leaves the strings of older clients alone", async (db) => {
+live("a range that meets the strings of older clients fails, and names the remedy", async (db) => {
   const c = db.collection("c");
   await c.putMany({ old: { took: "P2D" }, new: { took: duration(1e9) } });
   await assert.rejects(c.deleteWhere({ took: { $not: { $gte: duration(60e9) } } }), { errorNum: 1561 });
-  assert.equal(await c.deleteWhere({ took: { $lt: duration(60e9) } }), 1);
-  assert.deepEqual(keysOf(await c.find()), ["old"]);
+  await assert.rejects(c.deleteWhere({ took: { $lt: duration(60e9) } }), /themis convert/);
+  assert.deepEqual(keysOf(await c.find({}, { sort: "_key" })), ["new", "old"]);
 });

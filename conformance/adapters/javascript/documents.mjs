@@ -15,7 +15,7 @@ export const DOCUMENT_OPS = {
   count: (handle, { filter }, options) =>
     handle.count(filter, options),
   update: (handle, { uuid, changes, if_match: ifMatch, upsert }, options) =>
-    handle.update(uuid, { ...operators(changes), ifMatch, upsert }, options),
+    handle.update(uuid, { ...operators(changes), ...(ifMatch !== undefined && { ifMatch }), upsert }, options),
   update_where: (handle, { filter, changes }, options) =>
     handle.updateWhere(filter, operators(changes), options),
   delete_where: (handle, { filter }, options) =>

@@ -19,6 +19,7 @@ const NODE_ERROR_CODES: ReadonlySet<string> = new Set([
   "lag_exceeded",
   "session_not_reached",
 ]);
+const DEFAULT_HEAD_CODE = "session_not_reached";
 const REPLICA_LAG_CODES: ReadonlySet<string> = new Set(["lag_exceeded", "session_not_reached"]);
 // These errors suggest that the cached leaders are stale.
 const LEADER_CHANGE_CODES: ReadonlySet<string> = new Set([
@@ -144,7 +145,10 @@ export function applyResponseHeaders(
  *
  * @returns Whether another node can be tried immediately, ignoring Retry-After.
  */
-export function applyErrorHints(core: ClientCore, state: CallState, { code }: ApiError): boolean {
+export function applyErrorHints(core: ClientCore, call: Call, state: CallState, error: ApiError): boolean {
+  // A response to HEAD has its code only in a header, which a proxy may drop.
+  const lacksCode = error.status === 503 && call.operation.method === "HEAD" && error.code === "";
+  const code = lacksCode ? DEFAULT_HEAD_CODE : error.code;
   // A single node has no other leader to discover.
   if (LEADER_CHANGE_CODES.has(code) && core.router.isCluster) {
     core.topology.requestRefresh();

@@ -475,7 +475,7 @@ function classifyStatus(
   const { attempts, requestId } = state;
   const { query } = call;
   const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);
-  const canFailOver = applyErrorHints(core, state, error);
+  const canFailOver = applyErrorHints(core, call, state, error);
   return {
     error,
     repeatable: repeatable && call.once !== true,

@@ -159,7 +159,8 @@ export async function getEncoded(
 /** Checks whether an entity exists. */
 export async function exists(core: ClientCore, urn: Urn, options: ReadOptions): Promise<boolean> {
   const reply = await perform(core, readCall(core, "headEntity", urn, options, {}));
-  return !isAbsent(reply);
+  // A response to HEAD has its code only in a header, which a proxy may drop.
+  return reply.response.status !== 404 || (reply.problemCode() !== "" && !isAbsent(reply));
 }
 
 /** Creates or replaces an entity. */
