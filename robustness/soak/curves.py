@@ -60,5 +60,7 @@ def draw(curves: Sequence[UsageCurve], duration_s: float) -> str:
                 tooltips[line] = curve.owner
         axes.set(title=resource, xlim=(0, duration_s / 60), ylim=(0, None))
     figure.supxlabel("minutes")
-    figure.legend(handles=[Patch(color=f"C{at}", label=owner) for at, owner in enumerate(owners)], loc="outside right upper")
+    figure.legend(
+        handles=[Patch(color=f"C{at}", label=owner) for at, owner in enumerate(owners)], loc="outside right upper"
+    )
     return to_svg(figure, tooltips)
