@@ -307,15 +307,15 @@
 - name: shutdown-waited-out
   about: "A node that shuts down makes its callers wait although other nodes are available."
   file: dev/themisdb/client/core/RetryLoop.java
-  find: "if (NODE_ERRORS.contains(error.code()) && core.router.hasAnother(tried)) {"
-  replace: "if (NODE_ERRORS.contains(error.code()) && core.router.hasAnother(tried) && code == 0) {"
+  find: "if (NODE_ERRORS.contains(effectiveCode) && core.router.hasAnother(tried)) {"
+  replace: "if (NODE_ERRORS.contains(effectiveCode) && core.router.hasAnother(tried) && code == 0) {"
   cases:
   - scenarios/failover/a-node-that-shuts-down-sends-nobody-to-wait[put-shutting-down]
 
 - name: stubborn-replica
   about: "A lag error is retried on another follower instead of the leader."
   file: dev/themisdb/client/core/RetryLoop.java
-  find: "    anyReplica &= !LAG_ERRORS.contains(error.code());\n"
+  find: "    anyReplica &= !LAG_ERRORS.contains(effectiveCode);\n"
   replace: ""
   cases:
   - scenarios/failover/a-replica-that-cannot-serve-leaves-it-to-the-leader[get-lag]

@@ -100,7 +100,7 @@ final class Probe {
     Namespace namespace = mapper.readValue(json.replace('\\'', '"'), Namespace.class);
     System.out.println(namespace.createdAt() + " " + namespace.options().autoCreateCollections());
     System.out.println(mapper.writeValueAsString(namespace));
-    System.out.println(mapper.writeValueAsString(new NamespaceCreate("n", null)));
+    System.out.println(mapper.writeValueAsString(new NamespaceCreate("n", null, null)));
     System.out.println(mapper.writeValueAsString(new CollectionCreate("c", Model.GRAPH, null)));
     for (String wrong : new String[] {"{}", "{'count':1,'shards':null}", "{'count':1}"}) {
       try {

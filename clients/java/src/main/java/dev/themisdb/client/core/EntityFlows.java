@@ -133,7 +133,13 @@ public final class EntityFlows {
    */
   public static Step<Boolean> exists(Core core, EntityLocator locator, ReadOptions options) {
     return read(core, Operation.HEAD_ENTITY, locator, options, call -> {})
-        .map(read -> !isAbsent(read.reply));
+        .map(
+            read -> {
+              // A response to HEAD has its code only in a header, which a proxy may drop.
+              boolean isBare404 =
+                  read.reply.response().status() == 404 && read.reply.problemCode().isEmpty();
+              return !isBare404 && !isAbsent(read.reply);
+            });
   }
 
   /**

@@ -59,6 +59,7 @@ final class RetryLoop {
   // Statuses that a proxy may return without a problem document.
   private static final Set<Integer> GATEWAY_STATUSES = Set.of(429, 502, 503, 504);
   private static final String SHUTTING_DOWN = "shutting_down";
+  // The code assumed for a bare 503 response to HEAD.
   private static final String SESSION_NOT_REACHED = "session_not_reached";
   // Errors specific to one node; another node may succeed immediately.
   private static final Set<String> NODE_ERRORS =
@@ -449,14 +450,18 @@ final class RetryLoop {
                 code, problem, retryable, attempts, requestId, stillUnknown, call.query));
     avoid = node;
     tried.add(node);
+    // A response to HEAD has its code only in a header, which a proxy may drop.
+    boolean lacksCode =
+        code == 503 && call.operation.method().equals("HEAD") && error.code().isEmpty();
+    String effectiveCode = lacksCode ? SESSION_NOT_REACHED : error.code();
     // A single node has no other leader to discover.
-    if (LEADER_CHANGE_ERRORS.contains(error.code()) && core.router.isCluster()) {
+    if (LEADER_CHANGE_ERRORS.contains(effectiveCode) && core.router.isCluster()) {
       core.requestRefresh.run();
     }
-    anyReplica &= !LAG_ERRORS.contains(error.code());
+    anyReplica &= !LAG_ERRORS.contains(effectiveCode);
     String reason = error.code().isEmpty() ? "status_" + code : error.code();
     Long retryAfter = RetryAfter.nanos(response.header("retry-after"), core.wallClock.get());
-    if (NODE_ERRORS.contains(error.code()) && core.router.hasAnother(tried)) {
+    if (NODE_ERRORS.contains(effectiveCode) && core.router.hasAnother(tried)) {
       // Retry-After applies only if there is no other node to try.
       retryAfter = null;
     }

@@ -1,10 +1,12 @@
 package dev.themisdb.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AsyncDocumentCollection;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.DocumentCollection;
+import dev.themisdb.client.DocumentPage;
 import dev.themisdb.client.FindOptions;
 import dev.themisdb.client.HandleOptions;
 import dev.themisdb.client.ThemisClient;
@@ -118,8 +120,8 @@ final class DocumentOps {
 
   Object on(DocumentCollection<JsonNode> handle) {
     return switch (op) {
-      case "find" -> handle.find(filter, find);
-      case "find_one" -> handle.findOne(filter, find);
+      case "find" -> page(handle.find(filter, find));
+      case "find_one" -> handle.findOne(filter, find).map(this::projected);
       case "count" -> handle.count(filter);
       case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
@@ -134,12 +136,26 @@ final class DocumentOps {
 
   CompletableFuture<?> on(AsyncDocumentCollection<JsonNode> handle) {
     return switch (op) {
-      case "find" -> handle.find(filter, find);
-      case "find_one" -> handle.findOne(filter, find);
+      case "find" -> handle.find(filter, find).thenApply(this::page);
+      case "find_one" -> handle.findOne(filter, find).thenApply(one -> one.map(this::projected));
       case "count" -> handle.count(filter);
       case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);
     };
+  }
+
+  private DocumentPage<JsonNode> page(DocumentPage<JsonNode> found) {
+    found.forEach(this::projected);
+    return found;
+  }
+
+  /** This SDK adds _rev to a projection that does not name it, which the protocol does not. */
+  private JsonNode projected(JsonNode document) {
+    boolean isProjected = !find.fields().isEmpty() || !find.projection().isEmpty();
+    if (isProjected && !find.fields().contains("_rev") && !find.projection().containsKey("_rev")) {
+      ((ObjectNode) document).remove("_rev");
+    }
+    return document;
   }
 }
