@@ -225,7 +225,7 @@ def wait_for_first_split(cluster: Cluster) -> None:
         return status.get("state") == "done" and len(cluster.leaders().table.shard_ids()) >= shards
 
     if shards > 1:
-        nodes.wait_for(is_done, f"the cluster did not have {shards} shards", _SPLIT_TIMEOUT_S)
+        wait_for(is_done, f"the cluster to have {shards} shards", _SPLIT_TIMEOUT_S, nodes.POLL_S)
         forming.wait_whole(cluster.state)
 
 

@@ -148,7 +148,7 @@ class CapacityOperations:
         new.program = old.program
         if state.replicas > 1:
             self._kill(old)
-            nodes.wait_for(lambda: self._is_down(old.id), f"{old.id} was not reported as down", nodes.READY_TIMEOUT_S)
+            wait_for(lambda: self._is_down(old.id), f"{old.id} to be reported as down", every_s=nodes.POLL_S)
             self._admin("replace-node", old.id, new.id)
         state.nodes.append(new)
         nodes.spawn(new)

@@ -20,8 +20,8 @@ from benchmarks.servers import ServerError
 
 def test_changed_and_lost_documents_are_noticed() -> None:
     stored = {mails.key(number): mails.document(number) for number in (0, 1, 10, 11, 20)}
-    collection = SimpleNamespace(count=stored.__len__, batch_get=lambda keys: map(stored.get, keys))
-    db = SimpleNamespace(collection=lambda _: collection)
+    collection = SimpleNamespace(count=stored.__len__)
+    db = SimpleNamespace(collection=lambda _: collection, batch_get=lambda _model, _name, keys: map(stored.get, keys))
     mails.verify(db, 21, {0, 1})
 
     stored["m11"]["body"] = stored["m10"]["body"]

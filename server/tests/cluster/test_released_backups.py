@@ -75,7 +75,7 @@ def _hourly_sums(db: ThemisClient) -> list[float]:
 def _check_catalog_of_0_7(db: ThemisClient) -> None:
     """Each definition is in force, and what it maintains goes on from where it was."""
     invoices = db.collection("invoices")
-    added = invoices.get(invoices.insert({"due": "2024-03-01T00:00:00Z", "paid": "2024-03-01 13:00:00+01:00"}))
+    added = invoices.get(invoices.insert({"due": "2024-03-01T00:00:00Z", "paid": "2024-03-01 13:00:00+01:00"}).key)
     assert (added["due"], added["paid"]) == ("2024-03-01", "2024-03-01T12:00:00.000Z")
     assert (added["id"] > 50, len(added["issued"])) == (True, len("2024-03-01"))
     assert db.query("RETURN COUNT(FOR i IN invoices FILTER i.due == '2024-02-01 00:00' RETURN 1)") == [50]
