@@ -44,7 +44,7 @@ from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.engine import Overlay
 from themis_server.storage.ownership import Ownership
-from tools import previous
+from tools import previous, tree
 
 pytestmark = pytest.mark.medium
 
@@ -74,7 +74,10 @@ sys.modules["themis_raft"] = themis_native  # its name up to release 0.3
 import themis_server
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
-from themis_server.storage.memory import MemoryEngine
+if sys.argv[1].startswith("0.3."):
+    from themis_server.storage.memory import MemoryEngine
+else:
+    from server.tests.memory_engine import MemoryEngine
 
 assert themis_server.__version__ == sys.argv[1]
 shard, payloads = msgspec.msgpack.decode(sys.stdin.buffer.read())
@@ -156,7 +159,7 @@ def _applied_before(payloads: list[bytes], tmp_path: Path, which: str = previous
     found = subprocess.run(
         [sys.executable, "-c", _APPLY, release.version],
         input=msgspec.msgpack.encode((SHARD, payloads)),
-        env={"PYTHONPATH": f"{tmp_path}/server/src:{tmp_path}/clients/python/src"},
+        env={"PYTHONPATH": f"{tmp_path}/server/src:{tmp_path}/clients/python/src:{tree.ROOT}"},
         capture_output=True,
         check=True,
     )
