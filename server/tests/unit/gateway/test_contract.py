@@ -12,6 +12,7 @@ from __future__ import annotations
 import asyncio
 import threading
 from contextlib import suppress
+from dataclasses import replace
 from functools import wraps
 
 import msgspec
@@ -495,6 +496,7 @@ async def test_a_bulk_load_into_a_dropped_collection_fails_and_spares_its_succes
 @every_read
 async def test_a_shard_serves_no_read_that_was_routed_before_its_ranges_changed(cluster, read):
     stale, *_ = await move_unnoticed(cluster)
+    stale.dispatcher._limits = replace(stale.dispatcher._limits, leader_wait_s=0.25)  # every retry is refused too
 
     (result,) = await asyncio.gather(read(stale), return_exceptions=True)
 

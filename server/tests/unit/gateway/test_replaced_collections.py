@@ -10,6 +10,7 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution import catalog_lease
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
@@ -100,7 +101,8 @@ async def test_a_first_request_that_meets_a_truncate_is_applied(shop):
 
 @pytest.mark.parametrize("by_query", [False, True])
 @pytest.mark.parametrize("change", [retained, swapped, altered])
-async def test_a_commit_in_flight_validates_its_reads_in_what_has_the_name(shop, change, by_query):
+async def test_a_commit_in_flight_validates_its_reads_in_what_has_the_name(shop, change, by_query, monkeypatch):
+    monkeypatch.setattr(catalog_lease, "_LEASE_S", 0.05)  # `retained` waits for the leases of other nodes to expire
     gateway, version = shop.node.gateway, (await shop.put("orders/a")).version
 
     async def item(op, entity, document, expect):
