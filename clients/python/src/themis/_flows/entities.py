@@ -115,9 +115,6 @@ EntityRef: TypeAlias = Address | PrimaryKeyValue | Urn | str
 
 _GET: Final = OPERATION["getEntity"]
 _HEAD: Final = OPERATION["headEntity"]
-_PUT: Final = OPERATION["putEntity"]
-_PATCH: Final = OPERATION["patchEntity"]
-_DELETE: Final = OPERATION["deleteEntity"]
 _BEFORE_URN: Final = _GET.path.removesuffix("{urn}")
 _JSON: Final = "application/json"
 _MERGE_PATCH: Final = "application/merge-patch+json"
