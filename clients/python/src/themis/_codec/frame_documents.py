@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
-from typing import Any, Final, Protocol, cast, runtime_checkable
+from typing import Any, Final, Protocol, runtime_checkable
 
 import msgspec
 
@@ -80,12 +80,12 @@ def _from_pandas(frame: Any) -> Iterator[dict[str, Any]]:
         return value is None or value is na or (isinstance(value, float | datetime) and value != value)
 
     def convert(value: Any) -> Any:
-        value = as_builtin(value)
-        if isinstance(value, dict):
-            return {name: convert(member) for name, member in cast("dict[str, Any]", value).items()}
-        if isinstance(value, list):
-            return [convert(member) for member in cast("list[Any]", value)]
-        return None if is_missing(value) else value
+        builtin = members = as_builtin(value)
+        if isinstance(builtin, dict):
+            return {name: convert(member) for name, member in members.items()}
+        if isinstance(builtin, list):
+            return [convert(member) for member in members]
+        return None if is_missing(builtin) else builtin
 
     for start in range(0, len(frame), _CHUNK_ROWS):
         for row in frame.iloc[start : start + _CHUNK_ROWS].to_dict("records"):
