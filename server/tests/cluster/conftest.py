@@ -22,3 +22,9 @@ def own_cluster(tmp_path: Path) -> Iterator[Cluster]:
     """Three nodes for one test alone."""
     with Cluster.formed(tmp_path / "cluster") as formed:
         yield formed
+
+
+@pytest.fixture
+def sdk_accepts_old_servers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let a test prepare the data of a release that the SDK would refuse, with calls that have not changed since."""
+    monkeypatch.setattr("themis._core.topology._RELEASE_MIN", (0, 0))

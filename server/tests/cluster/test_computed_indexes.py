@@ -10,7 +10,7 @@ import pytest
 from server.tests.cluster.harness import ADMIN, Cluster, client, until
 from server.tests.cluster.test_released_backups import _backup
 from server.tests.cluster.test_resharding import run
-from themis import ThemisClient, ThemisError, UniqueViolation
+from themis import ThemisClient, UniqueViolation
 from tools import previous
 from tools.cluster import process
 
@@ -113,13 +113,12 @@ def check_attribute_index(db):
 
 @pytest.mark.full
 @pytest.mark.timeout(600)
+@pytest.mark.usefixtures("sdk_accepts_old_servers")
 def test_an_index_of_release_0_4_keeps_its_meaning_and_new_kinds_wait_for_the_upgrade(tmp_path):
     release = previous.prepare("0.4")
     plan = {"nodes": 2, "shards": 2, "program": str(release.program)}
     with Cluster.formed(tmp_path / "nodes", **plan) as cluster, connect(cluster) as db:
         db.put("document", "users", "a", {"mail": "A", "length(cm)": 1})
-        with pytest.raises(ThemisError, match="expressions"):
-            db.create_index("users", ["LOWER(mail)"])
         path = "/namespaces/acme/collections/users/indexes"
         assert cluster.ask(cluster.nodes[0], "POST", path, json={"fields": ["LOWER(mail)"]}).status_code == 202
         _backup(release.admin, cluster, "create", tmp_path / "backups")

@@ -13,7 +13,7 @@ _ROWS = 10_100
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("plaintext_nodes")
+@pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")
 @pytest.mark.parametrize("release", [pytest.param("0.5", marks=pytest.mark.full), previous.PREVIOUS])
 def test_unfinished_work_becomes_jobs(tmp_path: Path, release: str) -> None:
     with Cluster.formed(tmp_path / "cluster", nodes=1, program=str(previous.prepare(release).program)) as cluster:

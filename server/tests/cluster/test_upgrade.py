@@ -111,7 +111,7 @@ def restart_as(cluster: Cluster, node: NodeState, program: str) -> None:
 
 def _runs_before(node: NodeState) -> bool:
     """Whether the process of a node is the release before, by the interpreter that it runs on."""
-    return str(previous.known().home.resolve()).encode() in Path(f"/proc/{node.pid}/cmdline").read_bytes()
+    return previous.known().home.name.encode() in Path(f"/proc/{node.pid}/cmdline").read_bytes()
 
 
 def nothing_lost(cluster: Cluster, told: Told) -> None:
