@@ -75,10 +75,12 @@ def _bytes(value: Any) -> Any:
     if isinstance(value, str):
         base64.b64decode(value, validate=True)
         return value
-    data: Any = value
+    data: Any
     match value:
         case {"type": "Buffer", "data": list()}:
             data = value["data"]
+        case _:
+            data = value
     if data.__class__ is not list:
         raise ValueError(value)
     return base64.b64encode(bytes(data)).decode()

@@ -26,10 +26,21 @@ Dialect: TypeAlias = Literal["postgres", "sqlite"]
 
 _Type: Final = exp.DataType.Type
 _NUMBER: Final = re.compile(r"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?")
-_COMPARISONS: Final = {exp.EQ: "==", exp.NEQ: "!=", exp.LT: "<", exp.LTE: "<=", exp.GT: ">", exp.GTE: ">="}
+_COMPARISONS: Final[dict[type[exp.Expr], str]] = {
+    exp.EQ: "==",
+    exp.NEQ: "!=",
+    exp.LT: "<",
+    exp.LTE: "<=",
+    exp.GT: ">",
+    exp.GTE: ">=",
+}
 _ORDERED: Final = frozenset(("number", "date", "timestamp", "timestamptz"))
 _INTEGER_TYPES: Final = (_Type.SMALLINT, _Type.INT, _Type.BIGINT)
-_FUNCTIONS: Final = {exp.Lower: ("LOWER", "text"), exp.Upper: ("UPPER", "text"), exp.Length: ("CHAR_LENGTH", "number")}
+_FUNCTIONS: Final[dict[type[exp.Expr], tuple[str, str]]] = {
+    exp.Lower: ("LOWER", "text"),
+    exp.Upper: ("UPPER", "text"),
+    exp.Length: ("CHAR_LENGTH", "number"),
+}
 
 
 class UntranslatableError(Exception):
