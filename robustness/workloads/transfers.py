@@ -81,7 +81,7 @@ class BankWorkload:
 
     async def _audit_by_transaction(self, client: TransactionClient, steps: list[Step]) -> None:
         async def read(tx: AsyncDatabaseTransaction) -> Audit:
-            return Audit(tuple(map(_balance, await tx.collection(self._accounts).get_many(self.opening))))
+            return Audit(tuple(map(_balance, await tx.collection(self._accounts).get_many(list(self.opening)))))
 
         # With retries, because a single attempt conflicts with any transfer.
         steps.append(await client.db.run_transaction(read))
@@ -92,7 +92,7 @@ class BankWorkload:
 
     async def _audit_by_batch(self, client: TransactionClient, steps: list[Step]) -> None:
         db = client.db.with_options(consistency="snapshot")
-        steps.append(Audit(tuple(map(_balance, await db.collection(self._accounts).get_many(self.opening)))))
+        steps.append(Audit(tuple(map(_balance, await db.collection(self._accounts).get_many(list(self.opening))))))
 
 
 def _balance(account: Mapping[str, Any] | None) -> int:

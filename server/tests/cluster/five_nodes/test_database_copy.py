@@ -61,11 +61,11 @@ def test_tables_that_refer_to_each_other(
 def test_primary_keys_keep_their_order_and_their_sequence(cluster: Cluster, tmp_path: Path) -> None:
     def insert(endpoint: str) -> list[int]:
         with ThemisClient([endpoint], timeout=120) as db:
-            orders, all_keys = db.collection("orders"), "FOR o IN orders RETURN o._key"
-            first = db.insert("relational", "orders", {})
-            before = set(db.query(all_keys))
-            orders.put_many([{}, {}])
-            keys = [first, *sorted(set(db.query(all_keys)) - before, key=int)]
+            orders = db.collection("orders")
+            first = orders.insert({}).key
+            own = {"total": int(first)}
+            orders.put_many([own, own])
+            keys = [first, *[order["_key"] for order in orders.find(own, sort=["id"])]]
             return [*map(int, keys), *db.query("FOR n IN 1..2 INSERT {} INTO orders RETURN NEW.id")]
 
     file, endpoints = tmp_path / "shop.db", [node.endpoint for node in cluster.nodes]
