@@ -153,8 +153,7 @@ def test_a_restore_waits_for_its_storage_and_counts_as_stalled_unless_it_is_paus
         watch_jobs(world.jobs, metrics := Instruments("test"), world.clock)
 
         def stalled_s():
-            for hook in metrics.registry.hooks():
-                hook()
+            metrics.render()
             return value_of(metrics.job_stalled.labels("restore"))
 
         with pytest.MonkeyPatch.context() as patch:
