@@ -66,9 +66,10 @@ class AtomicChange:
             staged_change.in_parts(groups, change)
         except TooLarge as error:
             raise SchemaError(f"{reason_of(error)}\n{self._outcome}") from error
-        # A later change makes the shards check the graphs of an earlier one again.
-        for name in [at[1] for at in self._targets if at[:1] == ("graphs",) and at[1] in self._wanted.graphs]:
-            wait_while(partial(_is_checking, client, name))
+        # The shards check again what refers to a changed collection, and the job does not wait for that.
+        changed = {at[:2] for at in self._targets}
+        for referrer in {at for parent, at in _references(self._wanted) if {parent, at} & changed}:
+            wait_while(partial(_is_checking, client, *referrer))
 
     def _groups(self) -> list[list[Location]]:
         """Order the collections and graphs. Those of a group must change together."""
@@ -132,8 +133,9 @@ class AtomicChange:
                 return ()
 
 
-def _is_checking(client: ThemisClient, graph: str) -> bool:
-    return client.get_graph(graph).state in ("beginning", "checking")
+def _is_checking(client: ThemisClient, section: str, name: str) -> bool:
+    status = client.get_graph(name) if section == "graphs" else client.get_schema(name)
+    return status.state in ("beginning", "checking")
 
 
 def _references(namespace: NamespaceDefinition) -> Iterator[tuple[Location, Location]]:
