@@ -104,7 +104,7 @@ def test_themis_python_holds_what_is_used_and_its_source_distribution_what_is_re
     assert {name for name in folders if not name.endswith(".dist-info")} == {"themis", "themis_cli"}
     with tarfile.open(the("themis_python-*.tar.gz")) as source:
         names = {name.partition("/")[2] for name in source.getnames()}
-    assert {"README.md", "CHANGELOG.md", "src/themis/client.py", "samples/first_steps.py"} <= names
+    assert {"README.md", "CHANGELOG.md", "src/themis/_api/client.py", "samples/first_steps.py"} <= names
 
 
 def test_a_connector_leaves_the_packages_beside_it_alone() -> None:
