@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from fractions import Fraction
 from typing import Any, Final
 
 from themis_server.query.errors import Number, WarningSink
@@ -13,6 +14,8 @@ BITS_MAX: Final = (1 << 32) - 1
 """The largest operand of the bit functions."""
 _FLOATS_MAX: Final = 32
 """Floats buffered per sum; more would cost memory in every group of a query."""
+_OVERFLOW: Final = 2**1024 - 2**970
+"""The least number that rounds to infinity."""
 _LARGE: Final = 2.0**960
 """If a partial sum overflows, floats this large are added as integers, since the result may still be small."""
 
@@ -76,8 +79,9 @@ class Sum:
             return self._integer
         try:
             return math.fsum([*self._floats, *_as_floats(self._integer)])
-        except OverflowError:
-            return math.inf
+        except OverflowError:  # perhaps only of a partial sum
+            exact = sum(map(Fraction, self._floats), Fraction(self._integer))
+            return float(exact) if abs(exact) < _OVERFLOW else math.inf
 
     def parts(self) -> list[Any]:
         """Return the partial state as JSON: the integer sum (as a string, since it may be long), then floats."""

@@ -5,7 +5,7 @@ from fractions import Fraction
 
 import msgspec
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from server.tests.unit.query.functions.helpers import new_run
@@ -33,6 +33,7 @@ def test_what_no_float_holds_never_comes_out(calculated: float) -> None:
 
 @pytest.mark.medium
 @given(st.lists(st.lists(NUMBERS, max_size=40), max_size=4))
+@example([[7.491136123879724e298, 1.7976931341132022e308, -1.0]])
 def test_a_sum_is_the_exact_one_rounded_once_however_it_was_put_together(parts: list[list[float]]) -> None:
     exact = sum((Fraction(number) for part in parts for number in part), Fraction())
     whole = Sum()
