@@ -68,7 +68,9 @@ def test_pages_neither_skip_nor_repeat_with_ties_nulls_and_mixed_types(items, in
     if index:
         items.db.create_index("items", index, wait=True)
     for sort in ([], ["a"], ["-a"], ["a", "-b.c"], ["-a", "b.c"], ["-b.c", "-a"]):
-        pages = list(items.pages(sort=sort, limit=4, **({"fields": ["b"]} if len(sort) == 1 else {})))
+        pages = list(
+            items.pages(sort=sort, limit=4, array_matching="whole", **({"fields": ["b"]} if len(sort) == 1 else {}))
+        )
         found = [one["_key"] for page in pages for one in page["results"]]
         positions = [[-ranks[key][path[1:]] if path[0] == "-" else ranks[key][path] for path in sort] for key in found]
         assert sorted(found) == sorted(ranks), sort

@@ -51,7 +51,7 @@ class Collection(msgspec.Struct, frozen=True):
     sql_types: tuple[tuple[str, str], ...] = ()
     """The attributes that have one (see `schema.sql_types`)."""
     scalars: tuple[str, ...] = ()
-    """The attributes that are an array in no document. Set only with `routes`, which a test for arrays would defeat."""
+    """The attributes that are an array in no document. The catalog sets it only with `routes`."""
 
 
 class Graph(msgspec.Struct, frozen=True):

@@ -164,8 +164,7 @@ def test_fields_and_analyzer_follow_the_index_or_else_the_schema(shop: Asking) -
 def test_an_empty_result_points_to_likely_mistakes(shop: Asking, products: list[Any]) -> None:
     (warning,) = search(shop, "mouse", fields={"titel": 1})["warnings"]
     assert "has a text in 'titel'" in warning["message"]
-    (warning,) = search(shop, "mouse", filter={"tags": "a"})["warnings"]
-    assert "'tags' is an array" in warning["message"]
+    assert search(shop, "mouse", filter={"tags": "a"})["total"] > 0
     assert search(shop, "zebra", filter=RECENT)["warnings"] == []
 
 

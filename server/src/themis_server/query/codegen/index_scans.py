@@ -71,7 +71,9 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan
     blocks.counters[step.variable.id] = found
-    return f"{found}.count({emit_lookups(write, index_range)}) or {_UNCOUNTED} or {scan}"
+    scalar = index_range.without_arrays
+    counted = emit_lookups(write, scalar or index_range) + (f", {scalar.used_fields}" if scalar else "")
+    return f"{found}.count({counted}) or {_UNCOUNTED} or {scan}"
 
 
 def _ordered_scan(blocks: BlockWriter, step: Scan, within: IndexRange, scanner: str) -> str:

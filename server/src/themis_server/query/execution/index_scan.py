@@ -269,8 +269,11 @@ class IndexScanner:
         covered = len(ranges) == 1 and isinstance(read, FieldReader) and first.covers(read.names)
         return store.index_scan(self.collection, list(ranges.items()), fraction, covered=covered)
 
-    def count(self, lookups: Sequence[Lookup]) -> Iterator[Any] | None:
-        """Return a row of nulls for each match of disjoint lookups; None if the documents must be read."""
+    def count(self, lookups: Sequence[Lookup], scalar_fields: int = 0) -> Iterator[Any] | None:
+        """Return a row of nulls for each match of disjoint lookups; None if the documents must be read.
+
+        They must be if one of the first `scalar_fields` holds an array.
+        """
         assert isinstance(self.read, FieldReader)
         index, equal, self.is_counting = self._index, lookups[0][1], False
         exact = [spans_of(*lookup, is_exact=True) for lookup in lookups]
@@ -279,13 +282,17 @@ class IndexScanner:
         ranges = [span for some in exact for span in some or ()]
         # Only their documents tell whether these entries match, or deserve a warning.
         doubtful = [OVERFLOW_SPAN] if any(parse_field(field).each for field in index.fields) else []
+        for at in range(scalar_fields):
+            if not all(equal) or (arrays := spans_of(index, equal[:at], Bound([]), Bound({}, is_open=True))) is None:
+                return None
+            doubtful += arrays
         low, high = lookups[0][2], lookups[-1][3]
         for mismatch in mismatches(low, high) + midnight_mismatches(low, high):
             doubtful += mismatch.spans(index, equal) or ()
         for others in _counterparts(equal):
             doubtful += spans_of(index, others, None, None) or ()
         if doubtful or self._time_window(low, high):
-            self.in_one_round(lambda other: other.count(lookups))
+            self.in_one_round(lambda other: other.count(lookups, scalar_fields))
         self._check_time_encodings(index, equal, low, high)
         count_entries = partial(self.count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:

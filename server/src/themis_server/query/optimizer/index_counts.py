@@ -6,9 +6,11 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from themis_server.indexes.secondary.entries import Field, parse_field
 from themis_server.indexes.secondary.routes import route_rank
 from themis_server.query.optimizer.index_ranges import candidate_ranges, is_exact, route_of
 from themis_server.query.optimizer.scans import Steps, following_conditions, rewrite_scans
+from themis_server.query.optimizer.simplification import Simplifier
 from themis_server.query.planner.analysis import conjuncts, used_variables
 from themis_server.query.planner.steps import IndexRange, Limit, Scan
 from themis_server.query.tree import Node
@@ -41,8 +43,11 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
             return scan
         if any(isinstance(step, Limit) or scan.variable.id in used_variables(step) for step in later):
             return scan
-        if (exact := exact_range(scan, list(following_conditions(steps, at)))) is None:
-            return scan
+        filters = list(following_conditions(steps, at))
+        if (exact := exact_range(scan, filters)) is None:
+            if (scalar := _range_without_arrays(scan, within, filters)) is None:
+                return scan
+            return replace(scan, index_range=replace(within, counted=True, without_arrays=scalar))
         route = route_of(scan, within)
         if route is not None and (route.is_unique or route_of(scan, exact) is None):
             return scan
@@ -50,6 +55,20 @@ def select_index_count(steps: Steps, is_nested: bool) -> Steps:
         return replace(scan, index_range=replace(exact, counted=True, alternatives=tuple(others)))
 
     return rewrite_scans(steps, rewrite)
+
+
+def _range_without_arrays(scan: Scan, within: IndexRange, filters: Sequence[Node]) -> IndexRange | None:
+    """Return the exact range of a union whose other operands are for arrays, as in a filter that matches elements."""
+    scalars: tuple[str, ...] = ()
+    for field in map(parse_field, within.index.fields if within.union else ()):
+        if field != Field(field.names[:1]):
+            break
+        scalars += field.names
+        simplifier = Simplifier(documents={scan.variable.id: replace(scan.collection, scalars=scalars)})
+        exact = exact_range(scan, list(map(simplifier.condition, filters)))
+        if exact is not None and (exact.index, exact.used_fields) == (within.index, len(scalars)):
+            return exact
+    return None
 
 
 def exact_range(scan: Scan, filters: Sequence[Node]) -> IndexRange | None:

@@ -185,11 +185,18 @@ class IndexRange(Node, frozen=True):
     """For a disjunction, the ranges of its further operands."""
     counted: bool = False
     """Whether only the number of matches is needed."""
+    without_arrays: IndexRange | None = None
+    """With `counted`, the range to count in place of this union, unless one of its fields holds an array."""
     route: IndexRoute | None = None
     union_route: IndexRoute | None = None
     """In place of `route` for several values. It is used if they are few, compared with the shards."""
     is_covered: bool = False
     """With a route: whether it covers all that is used of the documents."""
+
+    @property
+    def used_fields(self) -> int:
+        """How many leading fields of the index have a condition."""
+        return len(self.equal) + bool(self.restrictions)
 
     @property
     def low(self) -> Node | None:

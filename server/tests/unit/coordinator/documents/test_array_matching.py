@@ -11,7 +11,9 @@ from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.coordinator.documents import statements
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.errors import QueryError
-from themis_server.query.filters.parser import COMPARISONS_MAX
+from themis_server.query.filters.elements import by_elements
+from themis_server.query.filters.matcher import Matcher
+from themis_server.query.filters.parser import COMPARISONS_MAX, parse
 from themis_server.query.update_operators import UpdateOperatorError, apply_changes, parse_changes, with_array_matching
 
 ITEMS = [
@@ -69,6 +71,27 @@ def test_a_sorted_page_stops_early_and_misses_no_array(where, index):
     assert read < 30
     documents.append({"_key": "both", "odd": [0, 1], "in": [{"odd": 1}], "n": 398})
     assert run(page, index, documents=documents)[0] == ["k399", "both", "k397"]
+
+
+@pytest.mark.parametrize(
+    ("where", "index"),
+    [
+        ({"n": 7}, "n"),
+        ({"n": {"$in": [7, 9]}}, "n odd"),
+        ({"n": {"$gte": 5, "$lt": 20}}, "n"),
+        ({"odd": 1, "n": {"$lt": 20}}, "odd n"),
+        ({"odd": 1, "n": {"$gt": 8, "$lt": 6}}, "odd n"),
+    ],
+)
+def test_a_count_reads_documents_only_if_its_index_holds_an_array(where, index):
+    count, matches = statements.count(selection(where)), Matcher(by_elements(parse(where))).matches
+    for extra in ({"odd": 1, "n": 7}, {"odd": 1, "n": [5, 7, 9]}, {"odd": [1], "n": 7}, {"odd": [1], "n": [5, 7, 9]}):
+        store, documents = MemoryStore(), [*ITEMS[:-1], {"_key": "extra", **extra}]
+        store.create("items", documents)
+        store.index("items", *index.split())
+        output = run_query(count.text, store, count.params)
+        assert output.rows == [sum(map(matches, documents))]
+        assert (output.execution.stats.documents_read > 0) == any(isinstance(extra[name], list) for name in where)
 
 
 @pytest.mark.parametrize(("name", "value"), [("_key", "k1"), ("_id", "items/k1")])
