@@ -238,7 +238,7 @@ async def test_a_batch_is_repeated_if_its_progress_was_not_stored(monkeypatch):
         assert await check(node) == ROWS | {1: 50}
 
 
-@pytest.mark.parametrize("cause", ["no worker", "older node"])
+@pytest.mark.parametrize("cause", ["no worker", "few documents"])
 async def test_a_build_can_do_without_runs(monkeypatch, ingested, cause):
     async def lost(*_):
         raise WorkerLost("killed")
@@ -248,7 +248,7 @@ async def test_a_build_can_do_without_runs(monkeypatch, ingested, cause):
         if cause == "no worker":
             monkeypatch.setattr(node.gateway.ingestion.tasks, "run", lost)
         else:
-            monkeypatch.setattr(node.gateway.router, "has", lambda _: False)
+            monkeypatch.setattr(loader, "DOCUMENTS_MIN", len(ROWS) + 1)
         await build(node)
         assert (await check(node), ingested) == (ROWS, [])
 
@@ -273,7 +273,7 @@ def test_the_closest_gaps_are_joined(monkeypatch):
 async def test_without_a_load_the_cursors_have_the_format_of_earlier_releases(monkeypatch):
     async with InProcess() as node:
         index = await begin(node)
-        monkeypatch.setattr(node.gateway.router, "has", lambda _: False)
+        monkeypatch.setattr(loader, "DOCUMENTS_MIN", len(ROWS) + 1)
         for _ in range(2):
             await step(node)
         await node.shards.await_intents()
