@@ -21,6 +21,7 @@ from clients.python.tests.databases.differential import ColumnType, Comparison, 
 from clients.python.tests.databases.differential_sources import MongoSource, SqlSource
 from server.tests import mongodb
 from themis_cli.databases import relational, sqlite
+from themis_cli.files.timestamps import encode_timestamp
 from tools import matrices
 
 pytestmark = pytest.mark.filterwarnings("ignore::themis.QueryWarning")
@@ -105,7 +106,7 @@ def test_a_planted_fault_is_found(fault: str, compare: Any, monkeypatch: pytest.
     index, wanted = relational._index, "binary_data" if fault == "no report" else "naive"
     monkeypatch.setattr(
         *{
-            "nine digits": (sqlite, "fraction_text", lambda digits, _: f".{digits}"),
+            "nine digits": (sqlite, "_timestamp", lambda _, text: encode_timestamp(text, has_nine_digits=True)),
             "no report": (relational, "difference_notes", lambda _: []),
             "no uniqueness": (relational, "_index", lambda *given: replace(index(*given), unique=False)),
         }[fault]
