@@ -20,7 +20,11 @@ from tools.package.tests.installing import environment_with, the
 _BLOCK = re.compile(r'^```(\w+)(?: title="(.+?)")?\n(.*?)^```$', re.MULTILINE | re.DOTALL)
 _PORT = re.compile(r"\b[89]08\d\b")
 _SEPARATOR = "=== next block ==="
-_TUTORIALS = previous.examples("docs/tutorial.md", lambda page: ["\n".join(one[0] for one in _BLOCK.finditer(page))])
+_RETIRED = re.compile(r' --set defaults=0\.7|defaults = "0\.7"\n\n')
+"""What the upgrade step deletes from the previous release's tutorial."""
+_TUTORIALS = previous.examples(
+    "docs/tutorial.md", lambda page: [_RETIRED.sub("", "\n".join(one[0] for one in _BLOCK.finditer(page)))]
+)
 
 
 def follow(tutorial: str, programs: Path, folder: Path) -> None:
