@@ -49,9 +49,9 @@ def test_a_feed_filter_compares_arrays(tenants: Tenants) -> None:
     for name, value in (("array", [1]), ("number", 1)):
         root.ok("PUT", f"{path}/entities/{name}", {"a": value})
     start = root.ok("GET", f"{path}/changes?since=start")["position"]
-    for condition, key in (([1], "array"), (1, "number"), ({"$ne": 1}, "array")):
+    for condition, keys in (([1], ["array"]), (1, ["array", "number"]), ({"$ne": 1}, []), ({"$ne": [1]}, ["number"])):
         batch = root.ok("GET", f"{path}/changes?since={start}&filter={json.dumps({'a': condition})}")
-        assert [change["key"] for change in batch["changes"]] == [key]
+        assert sorted(change["key"] for change in batch["changes"]) == keys
 
 
 def test_series_on_days_of_their_own_take_linear_space(tenants: Tenants) -> None:
