@@ -30,6 +30,7 @@ _OPTIONS: Final = {
     "decimal": 'a decimal in a string, such as "5.00"',
     "duration": 'an ISO 8601 duration, such as "PT90S"',
     "datetime": "an ISO 8601 time with any offset and precision",
+    "milliseconds": "a time in milliseconds since 1970, such as a Date of Java",
     "bytes": "a Buffer or Uint8Array of JavaScript, stored as numbers",
 }
 _PAGE_SIZE: Final = 500

@@ -6,7 +6,7 @@ import base64
 import re
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from datetime import date, datetime
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal, InvalidOperation
 from typing import Any, Final, NamedTuple, TypeAlias
 
@@ -25,6 +25,7 @@ _DURATION: Final = re.compile(
 )
 """Java gives each part of a negative duration its own sign."""
 _DATE_LENGTH: Final = len("2026-03-01")
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _INTEGERS: Final = range(-(2**63), 2**64)
 
 
@@ -71,6 +72,10 @@ def _datetime(value: Any) -> Any:
     return encode_time(with_nanoseconds(datetime.fromisoformat(value), value))
 
 
+def _milliseconds(value: Any) -> Any:
+    return encode_time(_EPOCH + timedelta(milliseconds=value)) if value.__class__ is int else _datetime(value)
+
+
 def _bytes(value: Any) -> Any:
     if isinstance(value, str):
         base64.b64decode(value, validate=True)
@@ -100,6 +105,7 @@ CONVERTERS: Final[Mapping[str, Callable[[Any], Any]]] = {
     "decimal": _decimal,
     "duration": _duration,
     "datetime": _datetime,
+    "milliseconds": _milliseconds,
     "bytes": _bytes,
 }
 """For each type, the function that returns a stored value in today's encoding."""
