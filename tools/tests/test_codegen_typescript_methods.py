@@ -81,7 +81,7 @@ def test_what_a_method_uses_is_imported_and_what_it_answers_is_passed_on() -> No
     text = emit_typescript_methods(walls())
     assert 'import { invoke } from "../core/calls.js";\n' in text
     assert "import type { CallOptions, WriteOptions } from" in text
-    assert "import { checkChoice, checkName, checkOptionNames } from" in text
+    assert "import {\n  checkChoice,\n  checkName,\n  checkOptionNames,\n} from" in text
     assert 'import { type Painted, Shade } from "./models.js";\n' in text
     assert 'export type { Document, Painted } from "./models.js";\n' in text
 
