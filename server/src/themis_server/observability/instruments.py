@@ -206,7 +206,9 @@ class Instruments:
             (name, str(status)): count for name, one in operations for status, count in one.statuses.items()
         }
         yield family(definitions.HTTP_REQUESTS, counts)
-        durations: dict[tuple[str, ...], Histogram] = {(name,): one.duration for name, one in operations}
+        # Most operations are never called, and their empty histograms would be most of a scrape.
+        used = [(name, one) for name, one in operations if one.requests]
+        durations: dict[tuple[str, ...], Histogram] = {(name,): one.duration for name, one in used}
         yield from histogram_families(definitions.HTTP_REQUEST_DURATION, durations)
         yield family(definitions.HTTP_IN_FLIGHT, {(): sum([one.in_flight for _, one in operations])})
         yield family(definitions.HTTP_CONNECTIONS, {(): self.http_connections})

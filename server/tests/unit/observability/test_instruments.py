@@ -37,6 +37,15 @@ def test_a_request_is_in_flight_until_it_is_answered() -> None:
     assert figures["themis_http_request_duration_seconds_bucket", bucket] == 1
 
 
+def test_an_unused_operation_has_error_counts_but_no_histogram() -> None:
+    instruments = Instruments("0.1.0")
+    instruments.operation("getEntity")
+
+    assert {name for name, labels in scraped(instruments) if ("operation", "getEntity") in labels} == {
+        "themis_http_requests_total"
+    }
+
+
 def test_an_operation_is_resolved_once_and_sums_its_statuses() -> None:
     instruments = Instruments("0.1.0")
     operation = instruments.operation("putEntity")
