@@ -39,6 +39,7 @@ need them.
    - write fences also apply to the collections that a transaction has read
    - an intent can announce the writes of a commit, which discards it
    - sorted runs are ingested (see `ingestion`)
+6  release 0.8
 """
 
 from __future__ import annotations
@@ -65,6 +66,6 @@ RECORD_POOLS: Final = 5
 FENCED_READS: Final = 5
 ANNOUNCEMENTS: Final = 5
 SORTED_RUNS: Final = 5
-NEWEST: Final = 5
-SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6"}
+NEWEST: Final = 6
+SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
 """The release that all nodes must run before each rules version is activated."""
