@@ -230,13 +230,15 @@ def _vector_filter(build: Builder, depth: int) -> tuple[dict[str, Any], Callable
 
 
 def within_distance(build: Builder) -> Query:
-    """The documents around a place, and those without a place, whose distance is null."""
+    """The documents around a place, or beyond a radius. Those without a place are neither."""
     radius_m = build.parameter(build.values.uniform(1_000, 150_000))
     if build.chance(0.3):
         here, low_m = build.parameter(data.position(build.values)), build.parameter(20_000)
         near = call("GEO_IN_RANGE", field("d", "place"), here, low_m, radius_m, function=_is_in_range)
     else:
-        near = compare(_distance(build), build.shape.choice(("<", "<", "<=", ">")), radius_m)
+        distance = _distance(build)
+        bound = compare(distance, build.shape.choice(("<", "<", "<=", ">")), radius_m)
+        near = Expression(bound.text, lambda row: distance.evaluate(row) is not None and bound.evaluate(row))
     body = [build.scan(), where(near), *build.filters("d", build.collection, 1)]
     return build.select(body, field("d", "_key"))
 

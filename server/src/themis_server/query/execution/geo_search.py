@@ -78,7 +78,7 @@ def geo_nearest_scan(
 def _rings(
     run: Run, collection: Collection, index: Index, point: Position, *, is_plain: bool
 ) -> Iterator[Sequence[Pair] | None]:
-    """Yield ring by ring, each in scan order. Null distances sort first, so they are in the first ring."""
+    """Yield ring by ring, each in scan order. Documents without a location sort last, so a scan adds them."""
     seen: set[bytes] = set()
     radius_m = _FIRST_RADIUS_M
     while radius_m < _GROWTH * _FARTHEST_M:
@@ -95,11 +95,12 @@ def _rings(
         for uuid, stored in chain.from_iterable(pages):
             if uuid not in seen:
                 distance = _distance(stored, index, point, is_plain=is_plain)
-                if distance is None or distance <= radius_m:
+                if distance is not None and distance <= radius_m:
                     ring.append((uuid, stored))
         seen.update([uuid for uuid, _ in ring])
         yield ring
         radius_m *= _GROWTH
+    yield None
 
 
 def _distance(stored: bytes, index: Index, point: Position, *, is_plain: bool) -> float | None:

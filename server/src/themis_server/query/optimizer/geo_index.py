@@ -22,6 +22,7 @@ from themis_server.query.optimizer.scans import (
 )
 from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.effects import has_effect
+from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Scan, Sort, Variable
 from themis_server.query.tree import Array, Binary, Call, Node
 from themis_server.query.tree import Literal as Constant
@@ -41,17 +42,16 @@ def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
         FOR s IN shops FILTER GEO_DISTANCE(s.at, [7, 50]) < 900 RETURN s
 
     Before:
-        FOR s IN shops                              about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
-          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 66 rows
-          RETURN s                                  about 66 rows
+        FOR s IN shops                                            about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
+          FILTER NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "") < 900  about 66 rows
+          RETURN s                                                about 66 rows
 
     After:
-        FOR s IN shops                              about 2 rows; geo index scan using at (at)
-          FILTER GEO_DISTANCE(s.at, [7, 50]) < 900  about 2 rows
-          RETURN s                                  about 2 rows
+        FOR s IN shops                                            about 2 rows; geo index scan using at (at)
+          FILTER NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "") < 900  about 2 rows
+          RETURN s                                                about 2 rows
 
-    Does not apply if the scan uses a key or another index. A distance bound cannot use a sparse index, because a
-    document without a location has a null distance, which satisfies the bound.
+    Does not apply if the scan uses a key or another index.
     """  # noqa: E501
 
     def rewrite(at: int, scan: Scan) -> Scan:
@@ -76,19 +76,19 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
         FOR s IN shops SORT GEO_DISTANCE(s.at, [7, 50]) LIMIT 3 RETURN s
 
     Before:
-        FOR s IN shops                      about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
-          SORT GEO_DISTANCE(s.at, [7, 50])  about 3 rows; top-k sort, k = 3
-          LIMIT 3                           about 3 rows
-          RETURN s                          about 3 rows
+        FOR s IN shops                                    about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
+          SORT NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "")  about 3 rows; top-k sort, k = 3
+          LIMIT 3                                         about 3 rows
+          RETURN s                                        about 3 rows
 
     After:
-        FOR s IN shops                      about 3 rows; geo index scan using at (at), nearest first
-          SORT GEO_DISTANCE(s.at, [7, 50])  about 3 rows; top-k sort, k = 3
-          LIMIT 3                           about 3 rows
-          RETURN s                          about 3 rows
+        FOR s IN shops                                    about 3 rows; geo index scan using at (at), nearest first
+          SORT NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "")  about 3 rows; top-k sort, k = 3
+          LIMIT 3                                         about 3 rows
+          RETURN s                                        about 3 rows
 
-    Does not apply inside a loop, if the scan already uses a key or index, to descending or multi-key sorts, to sparse
-    indexes, or with an ellipsoid argument.
+    Does not apply inside a loop, if the scan already uses a key or index, to descending or multi-key sorts, or with
+    an ellipsoid argument.
     """  # noqa: E501
     return steps if is_nested else rewrite_single_scan(steps, _with_search)
 
@@ -104,14 +104,15 @@ def _with_search(scan: Scan, following: Steps) -> Scan:
             case Filter():
                 pass
             case Sort(keys=(key,), limit=limit) if limit is not None and not key.descending:
-                distance = computed.get(getattr(key.value, "id", 0), key.value)
+                sorted_by = unguarded(key.value)  # the search returns documents without a location last
+                distance = computed.get(getattr(sorted_by, "id", 0), sorted_by)
                 if (
                     not isinstance(distance, Call)
                     or distance.name not in _DISTANCE_FUNCTIONS
                     or len(distance.arguments) == 3
                 ):
                     return scan
-                geo_range = _geo_range(distance, scan, needs_nulls=True)
+                geo_range = _geo_range(distance, scan, needs_nulls=False)
                 if geo_range is None or not is_known_before(following, geo_range.shape):
                     return scan
                 geo_range = msgspec.structs.replace(geo_range, limit=limit, measure=_DISTANCE_FUNCTIONS[distance.name])
@@ -128,9 +129,10 @@ def _geo_indexes(scan: Scan) -> list[Index]:
 def _match_predicate(condition: Node, scan: Scan) -> GeoRange | None:
     """Return the region in which documents must lie to satisfy a predicate; None if there is none."""
     match condition:
-        case Binary("<" | "<=", Call() as distance, radius) | Binary(">" | ">=", radius, Call() as distance):
-            if _is_distance(distance) and is_independent(radius, scan.variable):
-                geo_range = _geo_range(distance, scan, needs_nulls=True)  # null is less than any number
+        case Binary("<" | "<=", Call() as bounded, radius) | Binary(">" | ">=", radius, Call() as bounded):
+            distance = unguarded(bounded) or bounded
+            if isinstance(distance, Call) and _is_distance(distance) and is_independent(radius, scan.variable):
+                geo_range = _geo_range(distance, scan, needs_nulls=distance is bounded)  # a bare null is below a bound
                 return None if geo_range is None else msgspec.structs.replace(geo_range, radius=radius)
         case Call("GEO_CONTAINS" | "GEO_INTERSECTS"):
             return _geo_range(condition, scan, needs_nulls=False)

@@ -1,4 +1,4 @@
-"""Keeps documents without a comparable vector from ranking as the nearest.
+"""Keeps documents without a location or a comparable vector from ranking as the nearest.
 
 Their distance is null, which AQL sorts before every number and treats as 0 in arithmetic. SORT and FILTER are therefore
 rewritten during planning, independently of the optimizer:
@@ -21,17 +21,18 @@ from themis_server.query.tree import Binary, Call, Literal, Node, Ternary, Unary
 _MEASURES: Final = frozenset(
     {"COSINE_SIMILARITY", "L1_DISTANCE", "L2_DISTANCE"}
     | {"APPROX_NEAR_COSINE", "APPROX_NEAR_INNER_PRODUCT", "APPROX_NEAR_L2"}
+    | {"DISTANCE", "GEO_DISTANCE"}
 )
 _BELOW_NUMBERS: Final = Literal(value=None)
 _ABOVE_NUMBERS: Final = Literal(value="")
 
 
 class NullDistanceRewriter:
-    """Tracks which variables of a query hold distances or similarities of vectors."""
+    """Tracks which variables of a query hold distances or similarities."""
 
     def __init__(self) -> None:
         self._sources: dict[int, Node] = {}
-        """For each such variable, the expression that is null if the vectors are not comparable."""
+        """For each such variable, the expression that is null if there is nothing to measure."""
 
     def nulls_last(self, step: Step) -> Step:
         """Rewrite a step so that a null distance sorts last and satisfies no bound."""
@@ -76,7 +77,7 @@ class NullDistanceRewriter:
             case Variable(id) if id in self._sources:
                 source = self._sources[id]
                 return node if isinstance(source, Variable) and source.id == id else source
-            case Unary("-" | "+", operand):
+            case Unary("-" | "+", operand) | Call("ROUND" | "FLOOR" | "CEIL" | "ABS" | "SQRT", (operand, *_)):
                 return self._source(operand)
             case Binary("+" | "-" | "*" | "/", left, right):
                 for one, other in ((left, right), (right, left)):
@@ -86,7 +87,7 @@ class NullDistanceRewriter:
 
 
 def unguarded(key: Node) -> Node | None:
-    """Return the distance in a rewritten ascending sort key; None for any other key."""
+    """Return the distance in a rewritten ascending sort key or upper bound; None for anything else."""
     match key:
         case Call("NOT_NULL", (distance, Literal(""))):
             return distance

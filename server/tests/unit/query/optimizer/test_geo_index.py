@@ -92,11 +92,18 @@ def test_a_geo_index_changes_no_rows(
     _SHAPES,
     st.integers(0, 6),
     st.booleans(),
+    st.booleans(),
 )
 def test_the_nearest_are_the_same_by_an_index(
-    documents: list[dict[str, Any]], distance: str, condition: str, here: Any, count: int, breaks_off: bool
+    documents: list[dict[str, Any]],
+    distance: str,
+    condition: str,
+    here: Any,
+    count: int,
+    breaks_off: bool,
+    sparse: bool,
 ) -> None:
-    store = _store(documents)
+    store = _store(documents, sparse=sparse)
     store.few = 0 if breaks_off else 1000
     text = (
         f"FOR d IN things {condition} LET far = {distance.removesuffix(' + @here[9]')} SORT far LIMIT {count} RETURN d"
@@ -104,6 +111,31 @@ def test_the_nearest_are_the_same_by_an_index(
     params = {"here": here} if "@here" in text else {}
 
     assert run_query(text, store, params).rows == run_query(text, store, params, rules=["-all"]).rows
+
+
+@pytest.mark.parametrize("index", ["none", "dense", "sparse"])
+@pytest.mark.parametrize("far", ["GEO_DISTANCE(d.place, [0, 0])", "DISTANCE(d.at.lat, d.at.lon, 0, 0)"])
+def test_a_document_without_a_location_is_last_and_within_no_bound(far, index):
+    near, distant = [{"place": [east, 0], "at": {"lat": 0, "lon": east}} for east in (0.01, 9)]
+    store = _store([{}, distant, near], sparse=index == "sparse")
+    for rest, expected in {
+        f"SORT {far} LIMIT 1": ["k2"],
+        f"LET m = {far} SORT m LIMIT 5": ["k2", "k1", "k0"],
+        f"SORT {far} DESC": ["k1", "k2", "k0"],
+        f"LET km = ROUND({far} / 1000) SORT km": ["k2", "k1", "k0"],
+        f"FILTER {far} < 5000": ["k2"],
+        f"LET km = {far} / 1000 FILTER 5 >= km": ["k2"],
+        f"FILTER {far} > 5000": ["k1"],
+    }.items():
+        found = run_query(f"FOR d IN things {rest} RETURN d._key", store, rules=["-all"] * (index == "none"))
+        assert found.rows == expected, rest
+
+
+def test_a_sparse_index_spares_a_search_the_documents_without_a_location():
+    store = _store([{}] * 50 + [{"place": [0, 0]}], sparse=True)
+    for rest in ("FILTER GEO_DISTANCE(d.place, [0, 0]) < 9", "SORT GEO_DISTANCE(d.place, [0, 0]) LIMIT 1"):
+        found = run_query(f"FOR d IN things {rest} RETURN d._key", store)
+        assert (found.rows, found.execution.stats.documents_looked_up) == (["k50"], 1)
 
 
 def test_what_is_in_the_corner_of_a_box_does_not_come_before_what_is_nearer() -> None:
