@@ -137,7 +137,7 @@ class _GraphTasks:
         yield self._task(
             "reachable with one airline, each airport once",
             f"""FOR v, e, p IN 1..3 OUTBOUND @source routes
-                OPTIONS {{order: "bfs", uniqueVertices: "global", prefilter: true}}
+                OPTIONS {{order: "bfs", uniqueVertices: "global"}}
                 FILTER p.edges[*].airline ALL == {_AIRLINE} SORT v.n RETURN v.n""",
             lambda p: sorted(nx.single_source_shortest_path_length(self._airline, p["a"], 3).keys() - {p["a"]}),
             f"{_FROM}-[:Route* SHORTEST 1..3 (e, _ | WHERE e.airline = {_AIRLINE})]->(v) RETURN v.n ORDER BY v.n",

@@ -67,7 +67,7 @@ def filtered_traversal(build: Builder) -> Query:
     """All short paths that pass."""
     search, high = _Search(build), build.shape.randint(1, 3)
     low = build.shape.randint(0, high)
-    options = f"order: '{build.shape.choice(('dfs', 'bfs'))}'" + f", {_PREFILTER}" * build.chance(0.5)
+    options = f"order: '{build.shape.choice(('dfs', 'bfs'))}'"
     text = f"FOR v, e, p IN {low}..{high} {search.direction} {search.origin()} OPTIONS {{{options}}} {search.filters}"
 
     def expected() -> Rows:
@@ -80,7 +80,7 @@ def filtered_traversal(build: Builder) -> Query:
 def filtered_reachable(build: Builder) -> Query:
     """Each vertex that some passing path reaches, with the length of the shortest."""
     search, high = _Search(build), build.shape.randint(1, 5)
-    low, options = build.shape.randint(1, high), f"order: 'bfs', uniqueVertices: 'global', {_PREFILTER}"
+    low, options = build.shape.randint(1, high), "order: 'bfs', uniqueVertices: 'global'"
     text = f"FOR v, e, p IN {low}..{high} {search.direction} {search.origin()} OPTIONS {{{options}}} {search.filters}"
     shows_length = build.chance(0.5)
 

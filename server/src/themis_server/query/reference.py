@@ -42,7 +42,7 @@ OPERATIONS: Final = (
         "`edges`. `edges` are collections of model graph; each may have its own direction. A path is not extended "
         "where the `PRUNE` condition is true. Options are `order` (`dfs`, `bfs`, `weighted`), `uniqueVertices` "
         "(`none`, `path`, `global`), `uniqueEdges` (`path`, `none`), `weightAttribute`, `defaultWeight`, "
-        "`edgeCollections`, `vertexCollections` and `prefilter`.",
+        "`edgeCollections` and `vertexCollections`.",
         Example(
             'FOR p, e, path IN 1..2 OUTBOUND "people/alice" knows RETURN [p._key, LENGTH(path.edges)]',
             '[["bob", 1], ["cem", 2]]',

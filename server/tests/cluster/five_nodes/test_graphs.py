@@ -18,7 +18,7 @@ QUERIES = {
     "FOR v, c IN WEAK_COMPONENTS(roads) OPTIONS {vertexCollections: 'towns'} FILTER c == 2 RETURN v.n": [15],
     "FOR p IN OUTBOUND K_SHORTEST_PATHS 'towns/t0' TO 'towns/t11' roads "
     "FILTER p.edges[*].toll ALL == false && p.vertices[*].n ALL < 12 RETURN LENGTH(p.edges)": [11],
-    "FOR v, e, p IN 1..20 OUTBOUND 'towns/t0' roads OPTIONS {order: 'bfs', uniqueVertices: 'global', prefilter: true} "
+    "FOR v, e, p IN 1..20 OUTBOUND 'towns/t0' roads OPTIONS {order: 'bfs', uniqueVertices: 'global'} "
     "FILTER p.edges[*].toll ALL == false RETURN v.n": list(range(1, 12)),
     "FOR t IN towns FILTER t.n > 13 SORT t.n RETURN LENGTH(FOR v IN ANY t roads RETURN 1)": [10, 0],
 }

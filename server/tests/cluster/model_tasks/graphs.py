@@ -58,7 +58,7 @@ def _traversals(graph: nx.MultiDiGraph, airline: nx.MultiDiGraph) -> Iterator[Ta
     yield query("reachability", f"FOR v IN 1..3 OUTBOUND {_FROM} routes OPTIONS {{{_ONCE}}} RETURN v.n", reached)
     yield query(
         "reachable with one airline",
-        f"FOR v, e, p IN 1..4 OUTBOUND {_FROM} routes OPTIONS {{{_ONCE}, prefilter: true}} "
+        f"FOR v, e, p IN 1..4 OUTBOUND {_FROM} routes OPTIONS {{{_ONCE}}} "
         "FILTER p.edges[*].airline ALL IN [0, 1] RETURN v.n",
         unordered({*nx.single_source_shortest_path_length(airline, _START, 4)} - {_START}),
     )

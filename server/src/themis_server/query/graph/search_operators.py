@@ -51,19 +51,12 @@ class SearchOutputs(NamedTuple):
 
 
 _Make: TypeAlias = Callable[..., Callable[..., Iterator[Row]]]
-_LOST_VERTICES: Final = (
-    'vertices may be missing: uniqueVertices "global" finds one path to each vertex, which a FILTER on the edge or '
-    "path may then reject; filter with ALL or NONE, as in path.edges[*].open ALL == true, and set the option "
-    'prefilter: true, or use uniqueVertices "path"'
-)
 
 
 def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Callable[..., Iterator[Row]]:
     """Return the operator for a search step. It uses indexes, if there are any, until it has visited many edges."""
     make: _Make
     if isinstance(step, Traversal):
-        if step.may_lose_vertices:
-            run.notify(Number.BAD_PARAMETER, _LOST_VERTICES)
         make = partial(TraversalOperator, run, step, outputs)
     else:
         assert isinstance(step, PathSearch)
@@ -211,6 +204,7 @@ class TraversalOperator(_GraphOperator):
     def __init__(self, run: Run, step: Traversal, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         super().__init__(run, step, outputs, by_index=by_index)
         self._options = options = step.options
+        self._needs_single_paths = step.needs_single_paths
         is_restricted = options.unique_vertices != "none" or options.vertex_collections or step.edge_weight
         self._counts_steps = not (is_restricted or outputs.vertex or outputs.edge or outputs.path)
         """Whether every step from the start gives a row, and only their number matters."""
@@ -238,7 +232,7 @@ class TraversalOperator(_GraphOperator):
             return
         judge = None if prune is None else partial(self._evaluate_prune, prune)
         follow = partial(self._follow, self._hop_views(tests) if tests else {})
-        walk = Traverser(follow, self._options, last, judge)
+        walk = Traverser(follow, self._options, last, judge, needs_single_paths=self._needs_single_paths)
         for batch in self._batches(found for found in walk.trails(vertex) if found[0].depth >= first):
             yield from self._rows(batch)
 
@@ -409,7 +403,7 @@ def _ignores_parallel_edges(step: GraphSearch) -> bool:
     if any(one.on_edge for one in step.hop_filters):
         return False
     if isinstance(step, Traversal):
-        return step.options.order == "bfs" and step.options.unique_vertices == "global"
+        return step.options.order == "bfs" and step.options.unique_vertices == "global" and not step.needs_single_paths
     return isinstance(step, PathSearch) and step.kind == "SHORTEST_PATH" and step.edge_weight is None
 
 

@@ -48,7 +48,16 @@ Prune = Callable[[Sequence[Trail]], Iterable[Any]]
 class Traverser:
     """Traverses a graph with the given options, up to `depth_max`."""
 
-    def __init__(self, follow: Follow, options: WalkOptions, depth_max: int, prune: Prune | None) -> None:
+    def __init__(
+        self,
+        follow: Follow,
+        options: WalkOptions,
+        depth_max: int,
+        prune: Prune | None,
+        *,
+        needs_single_paths: bool = False,
+    ) -> None:
+        self._needs_single_paths = needs_single_paths
         self._follow = follow
         self._options = options
         self._depth_max = depth_max
@@ -131,7 +140,7 @@ class Traverser:
         if options.unique_edges == "path" and options.unique_vertices == "none":  # unique vertices imply unique edges
             edges = {step.edge for step in trail.prefixes()}
         vertices: Container[str] = self._seen or ()
-        if options.unique_vertices == "path":
+        if options.unique_vertices == "path" or self._needs_single_paths:
             vertices = {step.vertex for step in trail.prefixes()}
         for vertex, edge, weight in hops:
             if edge in edges or vertex in vertices:
@@ -146,6 +155,8 @@ class Traverser:
         for trail in trails:
             if seen is not None:
                 if trail.vertex in seen:
+                    if self._needs_single_paths:
+                        raise _several_paths(trail.vertex)
                     continue
                 seen.add(trail.vertex)
             yield trail
@@ -163,6 +174,15 @@ def growing_batches(items: Iterable[T]) -> Iterator[list[T]]:
     while batch := list(islice(iterator, size)):
         yield batch
         size = min(size * _GROWTH, _BATCH_MAX)
+
+
+def _several_paths(vertex: str) -> QueryError:
+    return QueryError(
+        Number.BAD_PARAMETER,
+        f'several paths lead to {vertex}, and uniqueVertices "global" takes one, which a FILTER or PRUNE on the edge '
+        "or path may reject where another would pass. Directly after the FOR, and without a subquery, filter like "
+        'path.edges[*].open ALL == true; or use uniqueVertices "path" and RETURN DISTINCT',
+    )
 
 
 def negative_weight() -> QueryError:

@@ -35,7 +35,7 @@ by a test.
     geo_index            geospatial index scans
     edge_index           edge indexes for graph searches
     path_conditions      what filters on paths demand of single edges and vertices
-    prefiltering         gives them to searches with the option `prefilter`; not a rule, since it changes results
+    prefiltering         gives them to searches that choose among paths; not a rule, since it changes results
     traversal_pushdown   gives searches those conditions, and traversals index ranges for them and for their order
     searches             what the next two share
     vector_search        nearest-neighbor search

@@ -93,8 +93,8 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
           LIMIT 3                                  about 3 rows
           RETURN v                                 about 3 rows
 
-    Does not apply with `uniqueVertices: "global"` unless `prefilter` is set, since a path that is skipped would change
-    which others are found; nor to conditions that may fail or have a subquery.
+    Does not apply to conditions that may fail or have a subquery. With `uniqueVertices: "global"` it only finds indexes
+    for those of `prefiltering`, since a path that is skipped changes which others are found.
     """  # noqa: E501
     if not any(isinstance(node, GraphSearch) for node in nodes(plan)):
         return plan
@@ -130,7 +130,8 @@ def _without_algorithm_sort(steps: Steps) -> Steps:
 
 def _may_skip_paths(step: Traversal) -> bool:
     is_observed = step.prune is not None and not only_reads(step.prune)
-    return bool(step.edge_sources) and (step.prefilter or step.options.unique_vertices != "global") and not is_observed
+    is_filtered = bool(step.hop_filters) or step.options.unique_vertices != "global"
+    return bool(step.edge_sources) and is_filtered and not is_observed
 
 
 def _filtered_path_search(
@@ -218,10 +219,7 @@ class _TraversalPlanner:
 
     def planned(self) -> Traversal:
         if self._step.options.unique_vertices == "global":  # any further condition would change the result
-            (given,) = self._step.hop_filters
-            found = [HopCondition(None, self._edge, one) for one in given.on_edge]
-            found += [HopCondition(None, self._step.variables[0], one) for one in given.on_vertex]
-            return replace(self._step, hop_filters=(self._hop_filter(None, found),))
+            return replace(self._step, hop_filters=tuple(map(self._with_lookups, self._step.hop_filters)))
         found = list(_implied_conditions(self._following, self._simplifier, self._analyzer, self._is_worth_copying))
         depths: list[int | None] = [*sorted({one.depth for one in found if one.depth is not None})]
         if any(one.depth is None for one in found):
@@ -246,6 +244,11 @@ class _TraversalPlanner:
         if one.is_target_only or not warns_by_row(one.condition, one.subject):
             return True
         return any(constrains_indexed_field(side.scan, one.condition) for side in self._sides)
+
+    def _with_lookups(self, given: HopFilter) -> HopFilter:
+        found = [HopCondition(given.depth, self._edge, one) for one in given.on_edge]
+        found += [HopCondition(given.depth, self._step.variables[0], one) for one in given.on_vertex]
+        return self._hop_filter(given.depth, found)
 
     def _hop_filter(self, depth: int | None, found: Sequence[HopCondition]) -> HopFilter:
         on_edge = tuple([one.condition for one in found if one.subject == self._edge])

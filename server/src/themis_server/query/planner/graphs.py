@@ -75,7 +75,6 @@ class GraphSearchBuilder:
             low=low,
             high=high,
             edge_weight=options.edge_weight,
-            prefilter=options.prefilter,
             options=options.walk,
             prune=prune,
             pruned=pruned,

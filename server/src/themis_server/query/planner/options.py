@@ -34,7 +34,6 @@ _TRAVERSAL_OPTIONS: Final = _WEIGHT_OPTIONS | {
     "uniqueEdges",
     "edgeCollections",
     "vertexCollections",
-    "prefilter",
 }
 _PATH_OPTIONS: Final = {
     "SHORTEST_PATH": _WEIGHT_OPTIONS,
@@ -59,7 +58,6 @@ class TraversalOptions(NamedTuple):
     walk: WalkOptions
     edge_weight: EdgeWeight | None
     edge_collections: tuple[str, ...]
-    prefilter: bool
 
 
 class PathOptions(NamedTuple):
@@ -108,8 +106,7 @@ class OptionsParser:
         if walk.unique_vertices == "global" and walk.order == "dfs":
             raise QueryError(Number.BAD_PARAMETER, 'uniqueVertices "global" requires the order "bfs" or "weighted"', at)
         weight, edges = _edge_weight(options, at), _names(options, "edgeCollections", at)
-        prefilter = _flag(options, "prefilter", at, default=False)
-        return TraversalOptions(walk, weight if walk.order == "weighted" else None, edges, prefilter)
+        return TraversalOptions(walk, weight if walk.order == "weighted" else None, edges)
 
     def parse_path_search(self, node: Node | None, kind: str) -> PathOptions:
         """Return the options of a path search."""

@@ -348,8 +348,6 @@ class GraphSearch(Step, frozen=True, kw_only=True):
     high: Node
     edge_weight: EdgeWeight | None = None
     hop_filters: tuple[HopFilter, ...] = ()
-    prefilter: bool = False
-    """Whether the ALL and NONE filters that follow define the graph, so that `hop_filters` may change the result."""
 
 
 class Traversal(GraphSearch, frozen=True, kw_only=True):
@@ -360,8 +358,8 @@ class Traversal(GraphSearch, frozen=True, kw_only=True):
     """Paths are not extended where this is true."""
     pruned: Variable | None = None
     """Receives the value of `prune`."""
-    may_lose_vertices: bool = False
-    """Whether a later filter rejects paths, while only the first path to each vertex is found."""
+    needs_single_paths: bool = False
+    """Whether it must fail at a second path to a vertex, which it would skip but a condition might judge otherwise."""
     join_lookups: tuple[EdgeLookup, ...] = ()
     """If its depth is at most 1 and an ordered scan can stop early: one for every source and direction."""
 
@@ -373,6 +371,8 @@ class PathSearch(GraphSearch, frozen=True, kw_only=True):
     end: Node
     hop_variables: tuple[Variable, ...] = ()
     """The vertex and the edge in its only hop filter, which applies to every depth and to both ends."""
+    prefilter: bool = False
+    """Whether the ALL and NONE filters that follow define the graph, so that `hop_filters` may change the result."""
 
 
 class GraphAlgorithm(GraphSearch, frozen=True, kw_only=True):

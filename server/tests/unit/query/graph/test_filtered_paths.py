@@ -1,4 +1,4 @@
-"""ALL and NONE filters apply inside path searches, and with `prefilter` they define the graph that is searched."""
+"""ALL and NONE filters apply inside path searches, and define the graph of those that choose among paths."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_filtered_searches_agree_with_networkx(some, monkeypatch):
 
         search, result = "v, e, p IN 1..9 {} 'towns/t0'", "[v._key, LENGTH(p.edges)]"
         distances = nx.single_source_shortest_path_length(case.allowed, 0)
-        found = case.ask(search, f"{GLOBAL}, prefilter: true", result, rules)
+        found = case.ask(search, GLOBAL, result, rules)
         assert sorted(found) == sorted((f"t{town}", far) for town, far in distances.items() if town), seed
 
 
@@ -187,44 +187,61 @@ def _star():
     return store
 
 
+@pytest.mark.parametrize("order", ["bfs", "weighted"])
+@pytest.mark.parametrize("rules", [[], ["-all"]])
 @pytest.mark.parametrize(
-    ("rest", "warns"),
+    ("depth", "rest"),
     [
-        ("FILTER p.edges[*].by ALL == 'rail'", True),
-        ("FILTER e.by == 'rail'", True),
-        ("LET by = CONCAT(e.by, '!') FILTER by == 'rail!'", True),
-        ("FILTER v.first == 'c' && LENGTH(p.edges) == 1", False),
-        ("LET by = e.by", False),
+        ("1..3", "FILTER p.edges[*].by ALL == 'rail'"),
+        ("1..3", "FILTER p.edges[*].by NONE IN others && LENGTH(p.edges) == 1"),
+        ("1..3", "FILTER p.edges[0].by == 'rail' FILTER p.vertices[-1] != null"),
+        ("1..1", "FILTER e.by == 'rail'"),
+        ("0..1", "LET by = CONCAT(e.by, '!') FILTER by == 'rail!'"),
     ],
 )
-def test_a_filter_that_may_lose_vertices_warns_but_does_not_fail(rest, warns):
-    text = f"FOR i IN 1..2 FOR v, e, p IN 1..3 OUTBOUND 'cities/Aachen' links OPTIONS {{{GLOBAL}}} {rest} RETURN 1"
-    found = run_query(text, _star(), fail_on_warning=True)
-    assert ["prefilter" in detail for _, detail in found.execution.run.warnings] == [True] * warns
-    assert (len(found.rows) < 20) is warns
+def test_a_path_that_fails_the_filter_does_not_use_up_its_vertex(depth, rest, rules, order):
+    text = f"""LET others = (FOR l IN links FILTER l.by < 'c' RETURN l.by)
+      FOR v, e, p IN {depth} OUTBOUND 'cities/Aachen' links OPTIONS {{order: '{order}', uniqueVertices: 'global'}}
+        {rest} SORT v._key RETURN [v._key, e.by]"""
+    found = run_query(text, _star(), rules=rules)
+    assert (found.rows, found.warnings) == ([[f"c{n}", "rail"] for n in range(10)], [])
+
+
+@pytest.mark.parametrize(
+    "search",
+    [
+        "OPTIONS {} FILTER e.by == 'rail'",
+        "OPTIONS {} FILTER p.edges[*].by ANY == 'rail'",
+        "OPTIONS {} SORT v._key FILTER p.edges[*].by ALL == 'rail'",
+        "OPTIONS {} FILTER p.edges[*].by ALL IN (FOR l IN links FILTER l.by > 'c' RETURN l.by)",
+        "PRUNE e.by == 'bus' OPTIONS {}",
+    ],
+)
+def test_other_conditions_on_the_route_fail_if_there_is_a_choice_of_routes(search):
+    text = f"FOR v, e, p IN 1..3 ANY 'cities/Aachen' links {search.format('{' + GLOBAL + '}')} RETURN v._key"
+    with pytest.raises(QueryError, match="several paths lead to cities/c"):
+        rows(text, _star())
+
+    tree = graph(["Aachen", "Bonn", "Celle"], [])
+    tree.create("links", [edge(name, {"by": "rail"}) for name in ("Aachen-Bonn", "Bonn-Celle")], "graph")
+    assert rows(text, tree) == ["Bonn", "Celle"]
 
 
 @pytest.mark.parametrize(
     "rest",
     [
         "",
-        "FILTER e.by == 'rail'",
+        "FILTER p.edges[0].by == 'rail'",
         "LIMIT 5 FILTER p.edges[*].by ALL == 'rail'",
-        "FILTER p.edges[*].by ALL == e.by",
+        "FILTER p.edges[*].by ALL == p.edges[0].by",
         "FILTER p.edges[* LIMIT 1].by ALL == 'rail'",
         "FILTER p.edges[*].by ALL IN (FOR l IN links RETURN l.by)",
-        "LET by = CONCAT(v.first, 'ar') FILTER p.edges[*].by ALL == by",
+        "LET by = CONCAT(p.vertices[1].first, 'ar') FILTER p.edges[*].by ALL == by",
     ],
 )
 def test_prefilter_refuses_what_it_cannot_apply(rest):
-    text = f"FOR v, e, p IN OUTBOUND 'cities/Aachen' links OPTIONS {{{GLOBAL}, prefilter: true}} {rest} RETURN 1"
+    text = f"""FOR p IN OUTBOUND ALL_SHORTEST_PATHS 'cities/Aachen' TO 'cities/c1' links OPTIONS {{prefilter: true}}
+      {rest} RETURN 1"""
     with pytest.raises(QueryError, match="prefilter") as raised:
         rows(text, _star())
     assert raised.value.number == Number.INVALID_OPTIONS_ATTRIBUTE
-
-
-def test_prefilter_takes_the_result_of_an_earlier_subquery():
-    text = f"""LET ways = (FOR l IN links FILTER l.by > 'c' RETURN l.by)
-      FOR v, e, p IN OUTBOUND 'cities/Aachen' links OPTIONS {{{GLOBAL}, prefilter: true}}
-        FILTER p.edges[*].by ALL IN ways RETURN e.by"""
-    assert rows(text, _star()) == ["rail"] * 10
