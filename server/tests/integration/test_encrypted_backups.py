@@ -137,15 +137,17 @@ def test_a_killed_backup_leaves_nothing_readable(source: Source, admin: Admin, t
     admin.json(None, "verify", tmp_path, *key)
 
 
-def test_a_copy_of_the_master_key_as_backup_key_is_warned_of(fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
+def test_a_copy_of_the_master_key_as_backup_key_is_refused(fleet: Fleet, admin: Admin, tmp_path: Path) -> None:
     need_extension()
     settings = node_keys.settings(tmp_path, "master")
     command = shlex.join(["cat", settings["encryption.key_file"]])
     node = fleet.start(
         settings=settings | {"backup.destination": tmp_path / "scheduled", "backup.key_command": command}
     )
-    wait_for(lambda: "backup.key.reused" in node.output(), "the schedule's warning")
+    wait_for(lambda: "is the node's master key" in node.output(), "the schedule's failure")
     create_key_file(own := tmp_path / "backup.key")
-    for flags, is_warned in ((("--backup-key-command", command), True), (("--backup-key-file", own), False)):
-        ended = admin.run(node, "create", tmp_path / "backups", *flags)
-        assert (ended.code, "is the node's master key" in ended.err) == (0, is_warned)
+    assert "is the node's master key" in admin.error(
+        node, "create", tmp_path / "backups", "--backup-key-command", command
+    )
+    assert not files_below(tmp_path / "backups")
+    assert admin.json(node, "create", tmp_path / "backups", "--backup-key-file", own)["kind"] == "full"

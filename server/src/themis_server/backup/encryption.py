@@ -22,9 +22,9 @@ from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.keyring import Keyring
 from themis_server.security.master_keys import EncryptionKeyError, read_key_file, run_key_command
 
-MASTER_KEY_WARNING: Final = (
-    "the backup key is the node's master key, and a rotation discards that: keep a copy for these backups, and give "
-    "further ones their own key from `themis-server keys new FILE`"
+MASTER_KEY_REFUSAL: Final = (
+    "the backup key is the node's master key, and a rotation discards that, which would lock the backups; give "
+    "them their own key from `themis-server keys new FILE`"
 )
 _KEY_ID_BYTES: Final = 8
 _SALT_BYTES: Final = 32

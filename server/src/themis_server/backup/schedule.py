@@ -20,7 +20,7 @@ from themis_server.backup import drops
 from themis_server.backup.backup_job import SCHEDULED, BackupJobs, backup_job, reported
 from themis_server.backup.capture import capture
 from themis_server.backup.definitions import describe
-from themis_server.backup.encryption import MASTER_KEY_WARNING, configured_keys, master_key_id
+from themis_server.backup.encryption import MASTER_KEY_REFUSAL, configured_keys, master_key_id
 from themis_server.backup.errors import AccessDeniedError, BackupError, StorageUnavailableError
 from themis_server.backup.history import chain_to_continue
 from themis_server.backup.lineage_store import load_lineage
@@ -237,7 +237,7 @@ class BackupSchedule:
         succeeded = replace(state, succeeded_ms=began_ms, failure="")
         keys = await asyncio.to_thread(configured_keys, self._config)  # each time, so a new key needs no restart
         if keys and keys[0].id == master_key_id(self._keyring):
-            _log.warning("backup.key.reused", why=MASTER_KEY_WARNING)
+            raise BackupError(MASTER_KEY_REFUSAL)
         await self._gateway.catalog_sync.confirm_all()
         definitions = describe(self._gateway.catalog_sync.catalog)
         if not definitions.collections and not definitions.queries and not await drops.retained(self._store):

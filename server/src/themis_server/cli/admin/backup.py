@@ -25,7 +25,7 @@ from tenacity import (
 )
 
 from themis_server.backup.chunks import encode_json
-from themis_server.backup.encryption import MASTER_KEY_WARNING
+from themis_server.backup.encryption import MASTER_KEY_REFUSAL
 from themis_server.backup.errors import (
     AccessDeniedError,
     BackupError,
@@ -114,11 +114,11 @@ def _receive(client: Client, repository: Repository, basis: bytes) -> Manifest:
     path = "/api/admin/backups" + ("?encrypted=true" if repository.keys else "")
     with client.stream("POST", path, basis) as read, closing(BackupWriter(repository)) as writer, progress() as show:
         for frame in read_frames(read):
+            if isinstance(frame, Begin) and repository.keys and repository.keys[0].id == frame.master_key_id:
+                raise AdminError(f"no backup was taken: {MASTER_KEY_REFUSAL}")
             writer.add(frame)
             if isinstance(frame, Begin):
                 total = frame.entities
-                if repository.keys and repository.keys[0].id == frame.master_key_id:
-                    _say(f"warning: {MASTER_KEY_WARNING}")
                 if frame.why_full:
                     _say(f"this is a full backup: {frame.why_full}")
             elif isinstance(frame, Content):
