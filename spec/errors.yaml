@@ -206,7 +206,7 @@ errors:
     status: 400
     title: Query failed
     meaning: The query failed during execution. `writes_executed` counts the documents already written, if any.
-    cause: FAIL or ASSERT, a FOR over a non-array, a warning with `fail_on_warning`, or a temporary failure after some writes.
+    cause: FAIL or ASSERT, a FOR over a non-array, an invalid value in a query that writes, a warning with `fail_on_warning`, or a temporary failure after some writes.
     remedy: Correct the query, or guard it against such data.
     retryable: "no"
     example:

@@ -45,7 +45,7 @@ from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_deterministic
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
 from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses, reads_several
-from themis_server.query.planner.effects import with_failing_warnings
+from themis_server.query.planner.effects import let_warnings_fail, with_failing_warnings
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.revisions import with_null_revisions, with_revision_checks
@@ -148,7 +148,7 @@ class Plan(NamedTuple):
             count=run.store.count,
             scatters=run.scatter is not None,
         )
-        return with_failing_warnings(run.fails_on_warning, compile_block)
+        return with_failing_warnings(run.fails_on_warning or bool(self.writes.collections), compile_block)
 
 
 _class_of: Final = attrgetter("__class__")
@@ -163,7 +163,9 @@ def plan_query(statement: Statement, run: Run) -> Plan:
     Raises:
         QueryError: the query is invalid.
     """
-    return cheapest_plan(_cached_plan(statement, run), statement, run, LastChoices())
+    plan = cheapest_plan(_cached_plan(statement, run), statement, run, LastChoices())
+    run.is_writing = bool(plan.writes.collections)
+    return plan
 
 
 def default_plan(statement: Statement, run: Run) -> tuple[Plan, PlanVariants]:
@@ -226,7 +228,7 @@ def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default:
         _plan_cache[variant, store.namespace] = plan
     if plan is not None:
         for number, detail in plan.warnings:
-            run.warn(number, detail)
+            run.advise(number, detail)
         return plan
     plan, parameters = _build_plan(statement, run, choices, default)
     if len(statement.text) <= (SCRIPT_CHARACTERS_MAX if statement.is_script else CACHED_CHARACTERS_MAX):
@@ -290,6 +292,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
             raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, detail)
         block = with_null_revisions(block)
     if writes.collections:
+        let_warnings_fail()
         block = with_ordering_checks(block, is_inline=statement.is_inline)
     enabled = enabled_rules(statement.rules)
     if statement.is_snapshot:

@@ -286,7 +286,7 @@ def _operations() -> Iterator[str]:
 def _functions() -> Iterator[str]:
     yield (
         "Function names are case-insensitive. `?` marks an optional argument and `...` any number of arguments. An "
-        "invalid argument gives null and a warning; `fail_on_warning` makes that an error.\n"
+        "invalid argument gives null and a warning, or an error in a query that writes.\n"
     )
     for family, members in groupby(functions(), attrgetter("family")):
         yield f"### {family}\n"

@@ -22,6 +22,9 @@ T = TypeVar("T")
 
 WARNINGS_MAX: Final = 10
 """The default number of warnings returned with a result. Further ones are only counted."""
+_NO_NULL_IN_WRITES: Final = (
+    ". A query that writes does not go on with null instead: exclude such values with an earlier FILTER, or a condition"
+)
 
 
 class Stats(msgspec.Struct, array_like=True):
@@ -60,6 +63,8 @@ class Run(msgspec.Struct, eq=False):
     statistics: Statistics | None = None
     """What plans are costed from; None: rules alone choose them."""
 
+    is_writing: bool = False
+    """Whether the statement writes, so that it must not go on with null in place of a value."""
     scatter: ScatterStore | None = None
     """The store below any that tracks writes, if it reads by probes."""
     recorder: ReadSet | None = None
@@ -114,6 +119,7 @@ class Run(msgspec.Struct, eq=False):
         other = copy(self)
         other.random, other.stats, other._shared = Random(0), Stats(), {}
         other.fails_on_warning, other.warnings, other.report_change = False, [], _ignore
+        other.is_writing = False
         return other
 
     def estimated_count(self, collection: Collection) -> int:
@@ -139,14 +145,19 @@ class Run(msgspec.Struct, eq=False):
         self.warnings = [(number, detail), *self.warnings][: self.warnings_max]
 
     def warn(self, number: Number, detail: str) -> Any:
-        """Record a warning. Returns None, the value of the offending expression.
+        """Record a warning about an expression that has no value. Returns None, which takes its place.
 
         Raises:
-            QueryError: `fails_on_warning` is set.
+            QueryError: the statement writes, or `fails_on_warning` is set.
         """
+        if self.is_writing:
+            raise QueryError(number, detail + _NO_NULL_IN_WRITES)
+        self.advise(number, detail)
+
+    def advise(self, number: Number, detail: str) -> None:
+        """Record a warning that replaces no value; raises `QueryError` if `fails_on_warning` is set."""
         if self.fails_on_warning:
             raise QueryError(number, detail)
         self.warning_count += 1
         if len(self.warnings) < self.warnings_max:
             self.warnings.append((number, detail))
-        return None

@@ -94,12 +94,13 @@ class PreparedStatements:
             plan = found.plan
             store.resolved = {**plan.collections}
             for number, detail in plan.warnings:
-                run.warn(number, detail)
+                run.advise(number, detail)
         else:
             store.resolved = {}
             plan = self._prepare(key, _statement(request, text, params, run), reads, run)
         if plan.alternatives is not None:
             plan = cheapest_plan(plan, _statement(request, text, params, run), run, last)
+        run.is_writing = bool(plan.writes.collections)
         return plan, params
 
     def _prepare(self, key: tuple[Any, ...], statement: Statement, reads: ReadSession, run: Run) -> Plan:

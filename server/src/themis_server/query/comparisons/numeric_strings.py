@@ -53,7 +53,7 @@ def check_ordering(run: Run, left: Any, right: Any) -> None:
 def _warn_of_mismatch(run: Run, text: str, number: Any) -> None:
     if not run.orders_by_value:
         run.mismatch = text, number
-    run.shared(check_ordering, lambda: run.warn(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
+    run.shared(check_ordering, lambda: run.advise(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number)))
 
 
 def check_sorting(run: Run, values: Iterable[Any]) -> tuple[Any, Any]:

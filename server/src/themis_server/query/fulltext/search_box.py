@@ -215,7 +215,7 @@ def search_box(run: Run, text: Any, options: Any) -> SearchBox:
     box = SearchBox(_checked_text(text), _checked_options(options))
     if box.typo_words > TYPO_WORDS_MAX:
         problem = f"typos are tolerated in only {TYPO_WORDS_MAX} of {box.typo_words} words"
-        run.warn(Number.BAD_PARAMETER, f"text search: {problem}; shorten the text, or set typos to false")
+        run.advise(Number.BAD_PARAMETER, f"text search: {problem}; shorten the text, or set typos to false")
     known[:] = [*known[-_CACHED_MAX:], (text, options, box)]
     return box
 

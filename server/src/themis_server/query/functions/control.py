@@ -75,7 +75,7 @@ def warn(run: Run, condition: Any, message: Any) -> Any:
     """Return whether a condition holds; if not, add a warning to the result."""
     if to_bool(condition):
         return True
-    run.warn(Number.WARNING_RAISED, to_string(message))
+    run.advise(Number.WARNING_RAISED, to_string(message))
     return False
 
 

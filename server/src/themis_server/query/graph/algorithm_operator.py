@@ -50,7 +50,7 @@ class AlgorithmOperator:
         names = [vertex_named_by(one, self._run.store.namespace) for one in given]
         numbers = [None if name is None else graph.number_of(name) for name in names]
         if None in numbers:
-            self._run.warn(
+            self._run.advise(
                 Number.BAD_PARAMETER,
                 f"PAGERANK ignores {numbers.count(None)} of its {len(given)} sources, which are not vertices of the "
                 "graph: give the document, _id or URN of a vertex that has an edge or is in vertexCollections",
@@ -78,7 +78,7 @@ class AlgorithmOperator:
         if not has_converged:
             kind, limit = self._step.kind, self._step.options.iterations_max
             detail = f"{kind} has not converged after {limit} iterations, so its result is rough; raise maxIterations"
-            self._run.warn(Number.RESOURCE_LIMIT, detail)
+            self._run.advise(Number.RESOURCE_LIMIT, detail)
 
     def _documents(self, names: Iterator[str]) -> Iterator[Any]:
         """Load vertices in growing batches, so that a LIMIT reads few."""

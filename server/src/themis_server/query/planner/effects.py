@@ -60,8 +60,13 @@ def with_failing_warnings(is_strict: bool, plan: Callable[[], T]) -> T:
     return context.run(plan)
 
 
+def let_warnings_fail() -> None:
+    """Within `with_failing_warnings`: the statement has turned out to write, which makes it strict too."""
+    _warnings_fail.set(True)
+
+
 def warnings_fail() -> bool:
-    """Whether the statement that is being planned has `fail_on_warning`."""
+    """Whether the statement that is being planned writes, or has `fail_on_warning`."""
     return _warnings_fail.get()
 
 
