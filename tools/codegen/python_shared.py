@@ -11,7 +11,13 @@ from tools.codegen.source import SpecError
 
 __all__ = ["SHARED", "copy_for_server"]
 
-SHARED: Final = {"names": "names", "patterns": "_base/patterns", "placement": "placement", "urn": "urn"}
+SHARED: Final = {
+    "names": "names",
+    "patterns": "_base/patterns",
+    "placement": "placement",
+    "strict_parser": "_base/strict_parser",
+    "urn": "urn",
+}
 """The modules with their paths in the SDK, each of which imports none but these."""
 
 # The root of the SDK's errors is nothing to the server.

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Final, cast
 
 from themis import ThemisError
+from themis._base.strict_parser import AppendByName
 from themis.urn import MODELS
 from themis_cli.databases.command import copy_database, is_database
 from themis_cli.databases.urls import is_url
@@ -34,17 +35,6 @@ database, with its keys and indexes, into a namespace."""
 _EXIT_AMBIGUOUS: Final = 2
 
 
-class _LastCollection(argparse.Action):
-    """Warns of a repeated flag. It is no error, because scripts may override an earlier value."""
-
-    def __call__(
-        self, parser: argparse.ArgumentParser, namespace: argparse.Namespace, values: object, flag: str | None = None
-    ) -> None:
-        if (earlier := getattr(namespace, self.dest)) not in (None, values):
-            print(f"Warning: {flag} takes one name, so {earlier} is ignored in favor of {values}.", file=sys.stderr)
-        setattr(namespace, self.dest, values)
-
-
 def add_flags(parser: argparse.ArgumentParser) -> None:
     """Add the command's flags to the parser."""
     parser.add_argument(
@@ -56,9 +46,10 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "-c",
         "--collection",
-        action=_LastCollection,
+        action="append",
+        default=[],
         metavar="NAME",
-        help="target collection, created if missing; for a database, the one to import",
+        help="target collection, created if missing; for a database, one to copy, which may be repeated",
     )
     parser.add_argument(
         "--model",
@@ -138,7 +129,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--type",
         metavar="COLUMN=TYPE",
         type=_type_argument,
-        action="append",
+        action=AppendByName,
         default=[],
         help=f"type of a column: {', '.join(TYPES)}; may be repeated",
     )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import os
 import sys
 from collections.abc import Sequence
@@ -12,6 +11,7 @@ from typing import Final, NoReturn
 
 import themis
 from themis import __version__
+from themis._base.strict_parser import StrictParser
 
 __all__ = ["main"]
 
@@ -28,7 +28,7 @@ _COMMANDS: Final = {
 """For each subcommand, the module that defines DESCRIPTION, add_flags and run, and its help line."""
 
 
-class _Parser(argparse.ArgumentParser):
+class _Parser(StrictParser):
     def error(self, message: str) -> NoReturn:
         """Leave out stray URLs, which may have passwords."""
         if message.startswith("unrecognized arguments"):

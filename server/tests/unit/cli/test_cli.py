@@ -117,7 +117,10 @@ def test_a_bug_is_not_reported_as_a_startup_error(monkeypatch: pytest.MonkeyPatc
         main(["start"])
 
 
-@pytest.mark.parametrize("argv", [[], ["strat"], ["start", "--set", "a"], ["start", "--por", "1"], ["config"]])
+@pytest.mark.parametrize(
+    "argv",
+    [[], ["strat"], ["start", "--set", "a"], ["start", "--por", "1"], ["config"], ["start", "--data=a", "--data=b"]],
+)
 def test_wrong_usage_exits_with_2(argv: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit) as exited:
         main(argv)

@@ -35,14 +35,14 @@ def describe_arangodump(folder: Path, options: SourceOptions) -> SourceDatabase:
     database = SourceDatabase(str(folder.resolve()))
     dumped = list(read_dump_collections(folder))
     try:
-        for at, name in database.select([one.name for one in dumped], options.collection).items():
+        for at, name in database.select([one.name for one in dumped], options.collections).items():
             if name != dumped[at].name:  # edges would still have the old name
                 raise FileError(f"{dumped[at].name} is no valid collection name: rename it to {name}, and dump again")
             if not dumped[at].files:
                 database.notes.append(f"{name} has no data file in the dump, so it brings no documents")
             definition = _define(dumped[at], database.omissions)
             database.tables.append(SourceTable(name, definition, partial(_rows, dumped[at].files)))
-        if options.collection is None:
+        if not options.collections:
             _add_system_objects(folder, database)
     except (KeyError, TypeError, msgspec.DecodeError) as error:
         raise FileError(f"{folder} has an invalid index, schema or graph: {error!r}. Dump it again") from None

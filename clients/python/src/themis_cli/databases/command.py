@@ -77,7 +77,7 @@ def copy_database(source: str, options: argparse.Namespace, importer: FileImport
 
 def _open(source: str, options: argparse.Namespace, importer: FileImporter) -> AbstractContextManager[SourceDatabase]:
     chosen, path = (
-        SourceOptions(importer.collection, options.schema, options.assume_utc),
+        SourceOptions(importer.collections, options.schema, options.assume_utc),
         Path(source),
     )
     if is_url(source):

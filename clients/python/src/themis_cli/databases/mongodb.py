@@ -54,9 +54,9 @@ def _describe(source: Any, session: Any, label: str, options: SourceOptions) -> 
     for listed in sorted(source.list_collections(), key=lambda listed: listed["name"]):
         if listed["type"] != "view" and not listed["name"].startswith("system."):
             collections.append(listed)
-        elif options.collection is None and not listed["name"].startswith(("system.views", "system.buckets.")):
+        elif not options.collections and not listed["name"].startswith(("system.views", "system.buckets.")):
             database.omissions.append(f"{listed['type']} {listed['name']}")
-    for at, name in database.select([listed["name"] for listed in collections], options.collection).items():
+    for at, name in database.select([listed["name"] for listed in collections], options.collections).items():
         collection, settings = source[collections[at]["name"]], collections[at]["options"]
         snapshot = None if settings.get("capped") else session
         if snapshot is not session:

@@ -60,7 +60,7 @@ def open_mongodump(path: Path, options: SourceOptions) -> Generator[SourceDataba
         dumped = _choose(everything, database, options)
         has_several = len({one.database for one in dumped}) > 1
         names = [f"{one.database}_{one.name}" if has_several else one.name for one in dumped]
-        for at, name in database.select(names, options.collection).items():
+        for at, name in database.select(names, options.collections).items():
             _, _, metadata, data = dumped[at]
             if not data.exists():
                 raise FileError(f"{data} is missing, so the dump is incomplete. Dump the database again")

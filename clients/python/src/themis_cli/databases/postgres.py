@@ -110,7 +110,7 @@ class _Snapshot:
         tables = self._query(catalog.TABLES, schemas=self._schemas)
         occupied = {row.schema for row in tables}
         self._main_schema = occupied.pop() if len(occupied) == 1 else "public"
-        names = self._database.select([self._qualified(row) for row in tables], options.collection)
+        names = self._database.select([self._qualified(row) for row in tables], options.collections)
         self._relations = {
             tables[at].oid: _Relation(Table(name, "postgres", comment=tables[at].comment or ""), tables[at].sql)
             for at, name in names.items()
@@ -146,7 +146,7 @@ class _Snapshot:
             definition, rows = define_collection(relation.table, database), partial(self._rows, relation)
             database.tables.append(SourceTable(relation.table.name, definition, rows, relation.count))
         others = self._query(catalog.OTHER_OBJECTS, schemas=self._schemas)
-        database.omissions += [row.what for row in others if self._options.collection is None or row.owner in relations]
+        database.omissions += [row.what for row in others if not self._options.collections or row.owner in relations]
         return database
 
     def _choose_schemas(self) -> list[str]:
@@ -247,7 +247,7 @@ class _Snapshot:
         used = {row.sequence for oid in self._relations for row in self._columns[oid]}
         rows = self._query(catalog.SEQUENCES)
         for row, name in zip(rows, valid_names([self._qualified(row) for row in rows]), strict=True):
-            if row.oid not in used and (self._options.collection is not None or row.schema not in self._schemas):
+            if row.oid not in used and (self._options.collections or row.schema not in self._schemas):
                 continue
             if row.step < 0 or not row.is_readable:
                 reason = "it counts down" if row.step < 0 else "the role may not read it"

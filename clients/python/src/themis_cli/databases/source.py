@@ -43,7 +43,7 @@ Rows: TypeAlias = Generator[dict[str, Any] | RejectedRow, None, None]
 class SourceOptions(NamedTuple):
     """The user's choice of what to copy, and the encoding of an earlier copy in the namespace."""
 
-    collection: str | None = None
+    collections: Sequence[str] = ()
     schemas: Sequence[str] = ()
     assumes_utc: bool = False
     has_nine_digits: bool = False
@@ -91,14 +91,14 @@ class SourceDatabase:
     notes: list[str] = field(default_factory=list[str])
     omissions: list[str] = field(default_factory=list[str])
 
-    def select(self, names: Sequence[str], wanted: str | None) -> dict[int, str]:
+    def select(self, names: Sequence[str], wanted: Sequence[str]) -> dict[int, str]:
         """Choose among the source's tables. Returns their collection names by position. Raises FileError."""
         valid = valid_names(names, _SYSTEM_COLLECTIONS)
-        chosen = {at: name for at, name in enumerate(valid) if wanted in (None, name, names[at])}
+        chosen = {at: name for at, name in enumerate(valid) if not wanted or name in wanted or names[at] in wanted}
         if not names:
             raise FileError(f"{self.label} has no tables or collections: check the name of the database")
-        if not chosen:
-            raise FileError(f"{self.label} has no collection {wanted}. Available: {', '.join(valid)}")
+        if missing := [name for name in wanted if name not in valid and name not in names]:
+            raise FileError(f"{self.label} has no collection {missing[0]}. Available: {', '.join(valid)}")
         self.notes += [f"{names[at]} becomes the collection {name}" for at, name in chosen.items() if name != names[at]]
         return chosen
 

@@ -85,7 +85,7 @@ class _Snapshot:
         database, statements = self._database, self._list_tables()
         names = list(statements)
         tables = {
-            names[at]: Table(name, "sqlite") for at, name in database.select(names, self._options.collection).items()
+            names[at]: Table(name, "sqlite") for at, name in database.select(names, self._options.collections).items()
         }
         for name, table in tables.items():
             table.primary_key = catalog.primary_key(self._connection, name)
@@ -118,7 +118,7 @@ class _Snapshot:
                 if not name.startswith("sqlite_"):
                     tables[name] = sql
                 continue
-            if self._options.collection in (None, owner):
+            if not self._options.collections or owner in self._options.collections:
                 self._database.omissions.append(what)
         return tables
 

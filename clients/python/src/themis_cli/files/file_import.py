@@ -47,14 +47,14 @@ class FileImporter:
     """The files of one command.
 
     Attributes:
-        collection: The value of `--collection`.
+        collections: The values of `--collection`.
         rejected: The number of rows rejected so far.
         has_stored: Whether any source has had something to store.
     """
 
     def __init__(self, options: argparse.Namespace) -> None:
         self._options = options
-        self.collection = None if options.collection is None else decode_argument(options.collection)
+        self.collections = list(dict.fromkeys(map(decode_argument, options.collection)))
         self.rejected = 0
         self.has_stored = False
 
@@ -62,10 +62,15 @@ class FileImporter:
         """Infer the column types of all files, before any is loaded."""
         if not names:
             return []
-        if (collection := self.collection) is None:
+        if not self.collections:
             missing = [name for name in names if name != "-" and not Path(name).exists()]
             raise FileError(
                 f"{missing[0]} does not exist" if missing else "no target collection: pass --collection NAME"
+            )
+        collection, *others = self.collections
+        if others:
+            raise FileError(
+                f"files go to one collection, not to both {collection} and {others[0]}: run the command for each"
             )
         sources = [resources.enter_context(_open_input(name)) for name in names]
         declared = cache(lambda: self.ask_server(lambda client: fetch_declared_types(client, collection)))
@@ -94,7 +99,7 @@ class FileImporter:
         """Load or preview the data files of an arangodump. Returns the number of rejected rows by collection."""
         options, rejected = self._options, Counter[str]()
         for dumped in read_dump_collections(folder):
-            if self.collection not in (None, dumped.name):
+            if self.collections and dumped.name not in self.collections:
                 continue
             before = self.rejected
             for source in map(InputFile, dumped.files):

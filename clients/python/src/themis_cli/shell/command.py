@@ -10,6 +10,7 @@ from io import TextIOWrapper
 from typing import Any, Final
 
 from themis import QueryWarning, ThemisClient, ThemisError
+from themis._base.strict_parser import AppendByName
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.shell import batch, interactive
 from themis_cli.shell.history import HistoryFile
@@ -39,7 +40,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--param",
         metavar="NAME=JSON",
         type=_parameter,
-        action="append",
+        action=AppendByName,
         default=[],
         help="value of the bind parameter @NAME, such as 'to=\"LAX\"'; may be repeated",
     )

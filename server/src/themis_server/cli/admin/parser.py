@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Final, TypeAlias
 
+from themis_server._generated.strict_parser import StrictParser
 from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.cli.admin import (
     access,
@@ -72,7 +73,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(
+    parser: argparse.ArgumentParser = StrictParser(
         prog="themis-admin",
         description="Administer a ThemisDB cluster.",
         epilog=f"Connects to --endpoint, else THEMIS_ENDPOINT, else {_DEFAULT_ENDPOINT}, with THEMIS_TOKEN if set.",
