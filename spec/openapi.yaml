@@ -1704,7 +1704,8 @@ paths:
       summary: Set the schema of a collection.
       description: |
         After the response, every write is validated, on every node and route. Existing documents are kept and validated in
-        the background. The schema replaces any previous one.
+        the background. The JSON Schema is replaced. Of `primary_key`, `checks`, `generated` and `foreign_keys`, those that are
+        omitted stay as they are, the others are replaced, and an empty value removes them.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -6246,7 +6247,7 @@ paths:
       tags: [Access]
       summary: Set the quota of a namespace.
       description: |
-        Replaces all its limits; one that is left out is removed. A limit below the usage deletes nothing.
+        A limit that is left out stays as it is. A limit below the usage deletes nothing.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -8080,7 +8081,7 @@ components:
           type: boolean
           description: |
             Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the collection then has the index
-            `_primary_key`, which is not listed. The default is true.
+            `_primary_key`, which is not listed. The default is true, unless `primary_key` is omitted too.
     ForeignKeyDefinition:
       type: object
       description: |
@@ -8574,7 +8575,9 @@ components:
         cursor: {type: string, description: Where the next page begins; missing on the last.}
     CollectionChange:
       type: object
-      description: What a collection is to be. What is omitted stays as it is.
+      description: |
+        What a collection is to be. What is omitted stays as it is, also within `schema`. But with `model`, `options` and `indexes`
+        it is a whole definition, and gets only the constraints that `schema` lists.
       additionalProperties: false
       required: [name]
       properties:
@@ -10546,6 +10549,15 @@ components:
         collections: {type: integer, format: int32, description: The number of collections., minimum: 0, maximum: 1000000000}
         requests_per_s: {type: integer, format: int32, description: 'Requests a second, on each node.', minimum: 1, maximum: 1000000000}
         concurrent_queries: {type: integer, format: int32, description: 'Queries that run or wait, on each node.', minimum: 1, maximum: 1000000000}
+        remove:
+          type: array
+          description: The limits to remove.
+          maxItems: 4
+          items: {$ref: '#/components/schemas/QuotaLimitName'}
+    QuotaLimitName:
+      type: string
+      description: The name of a limit of a quota.
+      enum: [stored_bytes, collections, requests_per_s, concurrent_queries]
     QuotaLimits:
       type: object
       description: The limits of a namespace. What is absent is not limited.

@@ -19,7 +19,7 @@ _NUMBERS: Final = {"cache_max_age_s": "cacheMaxAgeSeconds"}
 # Every object has a method of that name.
 _RENAMED: Final = {"wait": "waitUntilReady"}
 _UNITS: Final = {"_ms": "millis", "_s": "seconds"}
-# Setters that replace everything start from what their getter has returned: its type, and the statements that copy it.
+# Setters that can start from what a getter has returned: its type, and the statements that copy it.
 _COPIES: Final = {
     "SetSchemaOptions": (
         "CollectionSchema",
@@ -191,7 +191,7 @@ def _copying_builder(name: str) -> str:
     kind, statements = _COPIES[name]
     tags = [("@param current", "what was read"), ("@return", "a builder")]
     return f"""
-{javadoc("Creates a builder that keeps the current settings.", "  ", tags=tags)}
+{javadoc("Creates a builder with the settings that were read.", "  ", tags=tags)}
   public static Builder builder({kind} current) {{
     Builder builder = new Builder();
 {statements}

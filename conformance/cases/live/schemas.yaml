@@ -17,6 +17,27 @@ cases:
   - {call: drop_schema, args: {collection: people}, value: null}
   - {call: get_schema, args: {collection: people}, error: {kind: api, code: schema_not_found, status: 404}}
 
+- name: omitted-constraints-stay-and-empty-ones-go
+  about: A client sends an empty value, and none for an omitted argument.
+  steps:
+  - call: set_schema
+    args:
+      collection: people
+      schema: {}
+      primary_key: [name]
+      checks: {grown: NEW.age >= 18}
+      generated: {since: today}
+      foreign_keys: [{fields: [boss], references: people}]
+    any: true
+  - call: set_schema
+    args: {collection: people, schema: {required: [age]}}
+    value: {$$subset: {schema: {required: [age]}, primary_key: [name], checks: {grown: NEW.age >= 18}, generated: {since: today}}}
+  - {query: 'INSERT {name: "Bob", age: 20, boss: "nobody"} INTO people', error: {type: ForeignKeyViolation, code: foreign_key_violation, status: 409}}
+  - call: set_schema
+    args: {collection: people, schema: {}, primary_key: [], checks: {}, generated: {}, foreign_keys: []}
+    any: true
+  - {query: 'INSERT {age: 2, boss: "nobody"} INTO people RETURN NEW.since', rows: [null]}
+
 - name: a-document-that-violates-its-schema-is-refused
   about: An invalid document is rejected on every write path, and nothing is written.
   steps:

@@ -33,7 +33,7 @@ def test_quotas_and_the_audit_log_span_the_nodes(own_cluster: Cluster) -> None:
         assert 49_000 < stored < 62_500
         first.ok("POST", "/batch/delete", {"urns": [urn("shop", number) for number in range(100, 120)]})
         assert [put(number) for number in (200, 201, 202)] == [201] * 3
-        third.ok("PUT", QUOTA, {"stored_bytes": 1 << 20})
+        third.ok("PUT", QUOTA, {"stored_bytes": 1 << 20, "remove": ["collections"]})
         lines = "\n".join([f"cpu,host=h{host} v={n} {n}" for host in range(20) for n in range(100)])
         before = third.ok("GET", QUOTA)["usage"]["stored_bytes"]
         first.ok("POST", "/write?db=shop", lines.encode())  # the raised quota holds at once

@@ -98,7 +98,8 @@ def test_a_schema_can_decline_the_index(db: ThemisClient) -> None:
 @pytest.mark.medium
 @pytest.mark.parametrize("is_staged", [False, True])
 def test_the_index_follows_the_key(db: ThemisClient, is_staged: bool) -> None:
-    def define(**constraints: Any) -> list[str] | None:
+    def define(**given: Any) -> list[str] | None:
+        constraints = {"primary_key": [], **given}
         if is_staged:
             assert change(db, {"name": "orders", "schema": {"schema": {}, **constraints}}).state == "done"
         else:

@@ -27,7 +27,8 @@ function SetQuota({ quota, taken = [], onClose }: Closable & { quota?: Quota; ta
     const body = Object.fromEntries(LIMITS.map(({ key }) => [key, parseLimit(key, textOf(key))]));
     const values = Object.values(body).filter((value) => value !== undefined);
     async function set() {
-        await call("put", QUOTA, { path: { namespace }, body });
+        const remove = LIMITS.map(({ key }) => key).filter((key) => body[key] === undefined);
+        await call("put", QUOTA, { path: { namespace }, body: { ...body, remove } });
         return `The quota of ${namespace} is set.`;
     }
     return (

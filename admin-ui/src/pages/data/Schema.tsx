@@ -31,9 +31,9 @@ function formatSchema(rules: Pick<Rules, keyof typeof BLANK | "foreign_keys" | "
         on_delete,
     }));
     const keys = {
-        ...(primary_key.length > 0 && { primary_key }),
+        primary_key,
         ...(primary_key_index !== undefined && { primary_key_index }),
-        ...(foreign_keys && { foreign_keys }),
+        foreign_keys: foreign_keys ?? [],
     };
     return indented(stringify({ schema, ...keys, checks, generated }));
 }
@@ -57,7 +57,7 @@ function EditSchema({
                 <code>schema</code> is a JSON Schema, <code>primary_key</code> a list of fields, and <code>checks</code>{" "}
                 are conditions in AQL, as in <code>{'{"positive": "NEW.price > 0"}'}</code>. Each of{" "}
                 <code>foreign_keys</code> has <code>fields</code>, <code>references</code> and <code>on_delete</code>.
-                Documents that are there stay, and are checked.
+                What you leave out stays, and an empty value removes it. Documents that are there stay, and are checked.
             </Hint>
             {sample && (
                 <Alert severity="info" sx={{ py: 0 }}>

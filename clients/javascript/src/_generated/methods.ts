@@ -93,6 +93,7 @@ import {
   type QueryStopped,
   QueryView,
   type Quota,
+  QuotaLimitName,
   ReadLevel,
   type RejectedRow,
   type ReplicasSet,
@@ -620,7 +621,8 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
   /**
    * Whether the primary key also serves ranges, order and prefixes. Unless
    * another index begins with it, the collection then has the index
-   * `_primary_key`, which is not listed. The default is true.
+   * `_primary_key`, which is not listed. The default is true, unless
+   * `primary_key` is omitted too.
    */
   readonly primaryKeyIndex?: boolean | undefined;
 }
@@ -1311,6 +1313,9 @@ export interface SetQuotaOptions extends CallOptions {
 
   /** Queries that run or wait, on each node. */
   readonly concurrentQueries?: number | undefined;
+
+  /** The limits to remove. */
+  readonly remove?: readonly QuotaLimitName[] | undefined;
 }
 
 /** Options of `listAuditEvents`. */
@@ -2018,8 +2023,10 @@ export abstract class AdministrativeMethods {
    * Set the schema of a collection.
    *
    * After the response, every write is validated, on every node and route.
-   * Existing documents are kept and validated in the background. The schema
-   * replaces any previous one.
+   * Existing documents are kept and validated in the background. The JSON
+   * Schema is replaced. Of `primaryKey`, `checks`, `generated` and
+   * `foreignKeys`, those that are omitted stay as they are, the others are
+   * replaced, and an empty value removes them.
    *
    * @param collection The name of the collection.
    * @param schema A JSON Schema (2020-12). References resolve only within it,
@@ -3260,8 +3267,8 @@ export abstract class AdministrativeMethods {
   /**
    * Set the quota of a namespace.
    *
-   * Replaces all its limits; one that is left out is removed. A limit below the
-   * usage deletes nothing.
+   * A limit that is left out stays as it is. A limit below the usage deletes
+   * nothing.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -3273,6 +3280,7 @@ export abstract class AdministrativeMethods {
       "collections",
       "requestsPerS",
       "concurrentQueries",
+      "remove",
     ]);
     return invoke(this.#core, "setQuota", isQuota, options, {
       path: { namespace: checkName(namespace, "namespace") },
@@ -3281,6 +3289,7 @@ export abstract class AdministrativeMethods {
         collections: options.collections,
         requests_per_s: options.requestsPerS,
         concurrent_queries: options.concurrentQueries,
+        remove: options.remove,
       },
     });
   }

@@ -524,6 +524,22 @@ export const AccessMode = {
  */
 export type AccessMode = (typeof AccessMode)[keyof typeof AccessMode];
 
+/** The name of a limit of a quota. */
+export const QuotaLimitName = {
+  /** `stored_bytes`. */
+  STORED_BYTES: "stored_bytes",
+  /** `collections`. */
+  COLLECTIONS: "collections",
+  /** `requests_per_s`. */
+  REQUESTS_PER_S: "requests_per_s",
+  /** `concurrent_queries`. */
+  CONCURRENT_QUERIES: "concurrent_queries",
+} as const;
+
+// prettier-ignore
+/** The name of a limit of a quota. */
+export type QuotaLimitName = (typeof QuotaLimitName)[keyof typeof QuotaLimitName];
+
 /**
  * What an audit event records. `would_refuse` is a refusal in the mode
  * `observe`. `notice` is about the log itself: events were dropped, old ones
@@ -2102,7 +2118,8 @@ export interface CollectionSchemaChange {
   /**
    * Whether the primary key also serves ranges, order and prefixes. Unless
    * another index begins with it, the collection then has the index
-   * `_primary_key`, which is not listed. The default is true.
+   * `_primary_key`, which is not listed. The default is true, unless
+   * `primary_key` is omitted too.
    */
   readonly primary_key_index?: boolean;
 }
@@ -2723,7 +2740,11 @@ export interface RejectList {
   readonly cursor?: string;
 }
 
-/** What a collection is to be. What is omitted stays as it is. */
+/**
+ * What a collection is to be. What is omitted stays as it is, also within
+ * `schema`. But with `model`, `options` and `indexes` it is a whole definition,
+ * and gets only the constraints that `schema` lists.
+ */
 export interface CollectionChange {
   /** Its name. */
   readonly name: string;
@@ -5295,6 +5316,9 @@ export interface QuotaSetting {
 
   /** Queries that run or wait, on each node. */
   readonly concurrent_queries?: number;
+
+  /** The limits to remove. */
+  readonly remove?: readonly QuotaLimitName[];
 }
 
 /** The limits of a namespace. What is absent is not limited. */

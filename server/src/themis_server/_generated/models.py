@@ -229,6 +229,7 @@ __all__ = [
     "QueryView",
     "QueryWarning",
     "Quota",
+    "QuotaLimitName",
     "QuotaLimits",
     "QuotaList",
     "QuotaSetting",
@@ -440,6 +441,9 @@ backups, and is an operator.
 
 AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
 """`open` allows everything; `observe` too, but lists what `enforced` would refuse."""
+
+QuotaLimitName: TypeAlias = Literal["stored_bytes", "collections", "requests_per_s", "concurrent_queries"]
+"""The name of a limit of a quota."""
 
 AuditKind: TypeAlias = Literal["administration", "login", "login_failed", "refused", "would_refuse", "data", "notice"]
 """What an audit event records. `would_refuse` is a refusal in the mode `observe`. `notice` is about the log
@@ -1782,7 +1786,8 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
 
     primary_key_index: bool | msgspec.UnsetType = msgspec.UNSET
     """Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the
-    collection then has the index `_primary_key`, which is not listed. The default is true.
+    collection then has the index `_primary_key`, which is not listed. The default is true, unless `primary_key`
+    is omitted too.
     """
 
 
@@ -2415,7 +2420,9 @@ class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
 
 class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """What a collection is to be. What is omitted stays as it is."""
+    """What a collection is to be. What is omitted stays as it is, also within `schema`. But with `model`, `options`
+    and `indexes` it is a whole definition, and gets only the constraints that `schema` lists.
+    """
 
     name: Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
     """Its name."""
@@ -4974,7 +4981,7 @@ class AccessRefusalList(msgspec.Struct, kw_only=True, frozen=True):
     """The nodes that did not respond."""
 
 
-class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """The limits to set."""
 
     stored_bytes: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
@@ -4988,6 +4995,9 @@ class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     concurrent_queries: Annotated[int, msgspec.Meta(ge=1, le=1000000000)] | msgspec.UnsetType = msgspec.UNSET
     """Queries that run or wait, on each node."""
+
+    remove: list[QuotaLimitName] | msgspec.UnsetType = msgspec.UNSET
+    """The limits to remove."""
 
 
 class QuotaLimits(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):

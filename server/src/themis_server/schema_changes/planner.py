@@ -149,7 +149,9 @@ class Planner:
         if live is not None or name in self._loaded:
             existing = indexes.record_of(self._catalog, staged.id)
         plan = IndexPlan(existing, staged.model, self._now_ms, keeps_all=wanted.indexes is None and live is not None)
-        self._drafts[name] = _Draft(wanted, staged, live, plan)
+        draft = self._drafts[name] = _Draft(wanted, staged, live, plan)
+        if wanted.amended is not None and wanted.amended != (draft.live_schema or SchemaRecord()):
+            raise conflict(f"the schema of {name!r} has been changed concurrently; start the change again")
 
     def _existing(self, name: str) -> Collection | None:
         if (live := self._live.get(name)) is not None and live.record.staged_for:

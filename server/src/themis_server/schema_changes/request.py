@@ -36,6 +36,8 @@ class WantedCollection(NamedTuple):
     is_dropped: bool = False
     is_loaded: bool = False
     may_replace: bool = False
+    amended: SchemaRecord | None = None
+    """The schema from which `schema` has the constraints that the request omits."""
 
 
 class WantedGraph(NamedTuple):

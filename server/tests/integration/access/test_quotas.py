@@ -63,7 +63,9 @@ def lab(root: Caller) -> Iterator[Callable[..., Any]]:
 
 
 def _one_request_left(root: Caller) -> None:
-    root.ok("PUT", SHOP, {"collections": 1000})  # without a rate, what was spent is forgotten
+    root.ok(
+        "PUT", SHOP, {"collections": 1000, "remove": ["requests_per_s"]}
+    )  # without a rate, what was spent is forgotten
     root.ok("PUT", SHOP, {"requests_per_s": 1})
 
 
@@ -510,7 +512,7 @@ def test_quotas_hold_without_enforcement(tenants: Tenants, root: Caller, mode: s
     root.ok("PUT", "/access/mode", {"mode": mode})
     try:
         _refusal(lambda: tenants["nobody"]("GET", DOCS))
-        root.ok("PUT", SHOP, {"stored_bytes": 1})
+        root.ok("PUT", SHOP, {"remove": ["requests_per_s"]})
         assert outcome(tenants["nobody"]("PUT", f"/entity/{urn('shop', 999_999)}", {})) == "quota_exceeded"
     finally:
         root.ok("PUT", "/access/mode", {"mode": "enforced"})

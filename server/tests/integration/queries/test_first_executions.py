@@ -67,4 +67,4 @@ def test_reads_that_wait_for_nothing_fit_any_quota_of_concurrent_queries(node):
     try:
         assert send_together(node, lambda _: text) == 0
     finally:
-        node.client.call("setQuota", {}, at={"namespace": NAMESPACE}, expect=200)
+        node.client.call("clearQuota", at={"namespace": NAMESPACE}, expect=200)

@@ -227,6 +227,7 @@ __all__ = [
     "QueryView",
     "QueryWarning",
     "Quota",
+    "QuotaLimitName",
     "QuotaLimits",
     "QuotaList",
     "QuotaSetting",
@@ -438,6 +439,9 @@ backups, and is an operator.
 
 AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
 """`open` allows everything; `observe` too, but lists what `enforced` would refuse."""
+
+QuotaLimitName: TypeAlias = Literal["stored_bytes", "collections", "requests_per_s", "concurrent_queries"]
+"""The name of a limit of a quota."""
 
 AuditKind: TypeAlias = Literal["administration", "login", "login_failed", "refused", "would_refuse", "data", "notice"]
 """What an audit event records. `would_refuse` is a refusal in the mode `observe`. `notice` is about the log
@@ -1745,7 +1749,8 @@ class CollectionSchemaChange(msgspec.Struct, kw_only=True, frozen=True, forbid_u
 
     primary_key_index: bool | None = None
     """Whether the primary key also serves ranges, order and prefixes. Unless another index begins with it, the
-    collection then has the index `_primary_key`, which is not listed. The default is true.
+    collection then has the index `_primary_key`, which is not listed. The default is true, unless `primary_key`
+    is omitted too.
     """
 
 
@@ -2360,7 +2365,9 @@ class RejectList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
 
 class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """What a collection is to be. What is omitted stays as it is."""
+    """What a collection is to be. What is omitted stays as it is, also within `schema`. But with `model`, `options`
+    and `indexes` it is a whole definition, and gets only the constraints that `schema` lists.
+    """
 
     name: str
     """Its name."""
@@ -4822,7 +4829,7 @@ class AccessRefusalList(msgspec.Struct, kw_only=True, frozen=True):
     """The nodes that did not respond."""
 
 
-class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """The limits to set."""
 
     stored_bytes: int | None = None
@@ -4836,6 +4843,9 @@ class QuotaSetting(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     concurrent_queries: int | None = None
     """Queries that run or wait, on each node."""
+
+    remove: list[QuotaLimitName] | None = None
+    """The limits to remove."""
 
 
 class QuotaLimits(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):

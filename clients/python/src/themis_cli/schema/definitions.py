@@ -66,13 +66,12 @@ class SchemaDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     primary_key_index: bool | None = None
 
     def arguments(self, collection: str) -> dict[str, Any]:
-        """Return the arguments of `set_schema`."""
+        """Return the arguments of `set_schema`. The empty ones remove what the collection has."""
         keys = [
             ForeignKeyDefinition(**asdict(replace(key, references=key.references or collection)))
             for key in self.foreign_keys or ()
         ]
-        constraints = {**asdict(self), "foreign_keys": keys}
-        return {name: value for name, value in constraints.items() if value or value is False or name == "schema"}
+        return {**asdict(self), "foreign_keys": keys}
 
 
 class IndexDefinition(msgspec.Struct, frozen=True, omit_defaults=True):

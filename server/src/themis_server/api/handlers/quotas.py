@@ -12,6 +12,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.quotas.meter import QuotaMeter
@@ -80,28 +81,33 @@ class QuotaHandlers:
         return Response(200, _encode((await self._describe([name]))[0]))
 
     async def set_quota(self, call: Call) -> Response:
-        """Replace the limits of a namespace."""
+        """Change some limits of a namespace."""
         call.query()
         (name,) = call.path_values()
         body = decode_body(_setting, await call.body(), strict=self._strict_json)
-        quota = Quota(**msgspec.to_builtins(body))
-        await self._store(name, None if quota == _UNLIMITED else quota)
+        limits: dict[str, int | None] = msgspec.to_builtins(msgspec.structs.replace(body, remove=msgspec.UNSET))
+        removed = set[str](body.remove or ())
+        if both := sorted(limits.keys() & removed):
+            detail = f"{both[0]} is both set and removed; leave out one of them"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/remove")
+        await self._store(name, {**limits, **dict.fromkeys(removed)})
         return Response(200, _encode((await self._describe([name]))[0]))
 
     async def clear_quota(self, call: Call) -> Response:
         """Remove the limits of a namespace."""
         call.query()
         (name,) = call.path_values()
-        await self._store(name, None)
+        await self._store(name, msgspec.structs.asdict(_UNLIMITED))
         return Response(200, _encode(models.Dropped(dropped=name)))
 
     def _operates(self, call: Call) -> bool:
         return self._access.allows(call.principal, "operator", ALL)
 
-    async def _store(self, name: str, quota: Quota | None) -> None:
+    async def _store(self, name: str, limits: Mapping[str, int | None]) -> None:
         async def change(_: ResponseRecorder) -> tuple[int, bytes]:
             old, key = self._catalog.namespace(name), namespace_key(name)
-            record = msgspec.structs.replace(old.record, quota=quota)
+            quota = msgspec.structs.replace(old.record.quota or _UNLIMITED, **limits)
+            record = msgspec.structs.replace(old.record, quota=None if quota == _UNLIMITED else quota)
             await self._catalog.commit({key: old.revision}, [Put(key, _encode(record))], NO_EXTRAS)
             return 200, b""
 

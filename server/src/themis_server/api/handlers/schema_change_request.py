@@ -18,7 +18,7 @@ from themis_server.api.codec import check_count, decode_body
 from themis_server.api.handlers.graph import graph_record
 from themis_server.api.handlers.index_definition import global_index_name
 from themis_server.api.handlers.indexes import IndexHandlers
-from themis_server.api.handlers.schemas import SchemaHandlers
+from themis_server.api.handlers.schemas import SchemaHandlers, with_kept_constraints
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName
@@ -46,6 +46,16 @@ class _Collection(msgspec.Struct, forbid_unknown_fields=True):
     drop: bool = False
     load: bool = False
     replace: bool = False
+
+    @property
+    def has_schema(self) -> bool:
+        return self.schema is not UNSET and bytes(self.schema) != b"null"
+
+    @property
+    def keeps_constraints(self) -> bool:
+        """A whole definition, as from a schema file, keeps none."""
+        is_whole = self.model is not None and self.options is not None and self.indexes is not None
+        return self.has_schema and not (self.load or is_whole)
 
 
 class _Body(msgspec.Struct, forbid_unknown_fields=True):
@@ -87,14 +97,20 @@ class RequestParser:
             _require_at_most(listed, pointer, _LISTED_MAX)
         _require_distinct([one.name for one in body.collections], "/collections")
         omissions, collections, graphs = Omissions(is_lenient=body.lenient), [], []
+        current = (
+            await self._schemas.current(namespace) if any(one.keeps_constraints for one in body.collections) else {}
+        )
         for at, one in enumerate(body.collections):
             wanted = _wanted(one, pointer := f"/collections/{at}")
             if one.indexes is not None:
                 name = QualifiedName(namespace, one.name)
                 wanted = wanted._replace(indexes=await self._parse_indexes(name, one, pointer, principal, omissions))
-            if one.schema is not UNSET and bytes(one.schema) != b"null":
+            if one.schema is not UNSET and one.has_schema:
+                if one.keeps_constraints:
+                    wanted = wanted._replace(amended=current.get(one.name, SchemaRecord()))
+                schema = with_kept_constraints(bytes(one.schema), wanted.amended)
                 parse = self._parse_reduced if body.lenient else self._parse_schema
-                wanted = wanted._replace(schema=await parse(namespace, wanted, bytes(one.schema), omissions))
+                wanted = wanted._replace(schema=await parse(namespace, wanted, schema, omissions))
             collections.append(wanted)
             await asyncio.sleep(0)
         for at, definition in enumerate(body.graphs):
@@ -160,14 +176,13 @@ def _parts_of(parts: _SchemaParts) -> Iterator[tuple[ConstraintKind, str, str, A
 
 
 def _wanted(body: _Collection, pointer: str) -> WantedCollection:
-    has_schema = body.schema is not UNSET and bytes(body.schema) != b"null"
-    defines = has_schema or body.drop_schema or body.load or body.options is not None or body.indexes is not None
+    defines = body.has_schema or body.drop_schema or body.load or body.options is not None or body.indexes is not None
     for is_wrong, detail in (
         (
             body.drop and defines,
             "a collection that is dropped takes no definitions; to replace it, set load and replace",
         ),
-        (body.drop_schema and has_schema, "drop_schema excludes schema; leave out one of them"),
+        (body.drop_schema and body.has_schema, "drop_schema excludes schema; leave out one of them"),
         (body.replace and not body.load, "replace needs load; set both, or neither"),
     ):
         if is_wrong:

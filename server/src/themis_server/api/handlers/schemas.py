@@ -37,6 +37,7 @@ from themis_server.worker.processes.offload import OffloadLimitError
 
 _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
 _CHECKS_MAX: Final = 64
 _UNSUPPORTED: Final = {
@@ -84,17 +85,20 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
-        record = await self.parse(namespace, raw)
+        parsed: dict[bytes, SchemaRecord] = {}
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             collection = handle.collection
             schemas.require_supported(collection.record.model)
+            old = None if collection.schema is None else collection.schema.record
+            if (whole := with_kept_constraints(raw, old)) not in parsed:  # a conflict repeats the change
+                parsed[whole] = await self.parse(namespace, whole)
+            record = parsed[whole]
             await self._check_new_types(handle, Schema(record, 0))
             planned, extras = plan_schema(self._catalog, collection, record)
             status = SchemaStatus(True, False, 0, ())
             outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
-            old = None if collection.schema is None else collection.schema.record
             quotas, added = self._gateway.storage_quotas, indexes.added_by(self._catalog, namespace, extras)
             async with quotas.admit_definition(namespace, planned, old), quotas.admit_indexes(namespace, added):
                 await self._catalog.set_schema(collection, planned, record_outcome(outcome).joined(extras))
@@ -152,6 +156,12 @@ class SchemaHandlers:
         if collection is not None and collection.schema is not None and collection.schema.record.is_fenced:
             await self._gateway.references.activate([collection], collection.schema.revision)
 
+    async def current(self, namespace: str) -> dict[str, SchemaRecord]:
+        """Return the latest schemas of a namespace, by collection."""
+        await self._gateway.catalog_sync.confirm_all()
+        collections = self._catalog.collections.get(namespace, {})
+        return {name: one.schema.record for name, one in collections.items() if one.schema is not None}
+
     async def parse(self, queue: str, raw: bytes) -> SchemaRecord:
         """Parse a schema, which is compiled in a `queue` of the workers; raises invalid_body."""
         record = await self._record(queue, raw)
@@ -204,6 +214,25 @@ class SchemaHandlers:
                 detail = f"the value must be one of {', '.join(GENERATORS)}, where NAME is like that of a collection"
                 raise _invalid(f"{detail}; not {kind!r:.100}", f"/generated/{name}")
         return generators
+
+
+def with_kept_constraints(raw: bytes, old: SchemaRecord | None) -> bytes:
+    """Return a request for a schema with those constraints of the `old` one whose members it omits."""
+    try:
+        given = _members(raw)
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+        return raw  # the typed decoder reports the position
+    if old is None or not given:
+        return raw
+    keys = [
+        {"name": key.name, "fields": key.fields, "references": key.references, "on_delete": key.on_delete}
+        for key in old.foreign_keys
+    ]
+    stored = {"primary_key": old.primary_key, "checks": old.checks, "generated": old.generated, "foreign_keys": keys}
+    kept: dict[str, object] = {name: value for name, value in stored.items() if value and name not in given}
+    if "primary_key" in kept and "primary_key_index" not in given and old.primary_key_index is not msgspec.UNSET:
+        kept["primary_key_index"] = old.primary_key_index
+    return b"%b,%b" % (raw.rstrip()[:-1], _encode(kept)[1:]) if kept else raw
 
 
 def _reject_unsupported(raw: bytes) -> None:

@@ -77,8 +77,8 @@ def set_quota(client: Client, options: argparse.Namespace) -> int:
     given = {name: value for name in _HEADERS if (value := getattr(options, name)) is not None}
     if not given:
         raise AdminError("give a limit: --stored-bytes, --collections, --requests-per-s or --concurrent-queries")
-    limits = client.get(_path(options))["limits"] | given
-    quota = client.request("PUT", _path(options), {name: value for name, value in limits.items() if value != _NONE})
+    limits = {name: value for name, value in given.items() if value != _NONE}
+    quota = client.request("PUT", _path(options), {**limits, "remove": sorted(given.keys() - limits.keys())})
     return _print(quota, [quota], options)
 
 

@@ -114,6 +114,7 @@ from themis._generated.models import (
     QueryToSave,
     QueryView,
     Quota,
+    QuotaLimitName,
     QuotaList,
     QuotaSetting,
     ReadLevel,
@@ -972,7 +973,8 @@ class AdminMethods(Methods):
         """Set the schema of a collection.
 
         After the response, every write is validated, on every node and route. Existing documents are kept and validated
-        in the background. The schema replaces any previous one.
+        in the background. The JSON Schema is replaced. Of `primary_key`, `checks`, `generated` and `foreign_keys`,
+        those that are omitted stay as they are, the others are replaced, and an empty value removes them.
 
         Args:
             collection: The name of the collection.
@@ -987,7 +989,7 @@ class AdminMethods(Methods):
             foreign_keys: References to documents of the same namespace, which must exist.
             primary_key_index: Whether the primary key also serves ranges, order and prefixes. Unless another index
                 begins with it, the collection then has the index `_primary_key`, which is not listed. The default is
-                true.
+                true, unless `primary_key` is omitted too.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2592,11 +2594,12 @@ class AdminMethods(Methods):
         collections: int | None = None,
         requests_per_s: int | None = None,
         concurrent_queries: int | None = None,
+        remove: list[QuotaLimitName] | None = None,
         timeout: float | None = None,
     ) -> Quota:
         """Set the quota of a namespace.
 
-        Replaces all its limits; one that is left out is removed. A limit below the usage deletes nothing.
+        A limit that is left out stays as it is. A limit below the usage deletes nothing.
 
         Args:
             name: The name of the namespace.
@@ -2604,6 +2607,7 @@ class AdminMethods(Methods):
             collections: The number of collections.
             requests_per_s: Requests a second, on each node.
             concurrent_queries: Queries that run or wait, on each node.
+            remove: The limits to remove.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2620,6 +2624,7 @@ class AdminMethods(Methods):
                     collections=collections,
                     requests_per_s=requests_per_s,
                     concurrent_queries=concurrent_queries,
+                    remove=remove,
                 ),
             )
         )

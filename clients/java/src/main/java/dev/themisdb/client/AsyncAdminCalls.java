@@ -1020,7 +1020,9 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Sets the schema of a collection.
    *
    * <p>After the response, every write is validated, on every node and route. Existing documents
-   * are kept and validated in the background. The schema replaces any previous one.
+   * are kept and validated in the background. The JSON Schema is replaced. Of {@code primary_key},
+   * {@code checks}, {@code generated} and {@code foreign_keys}, those that are omitted stay as they
+   * are, the others are replaced, and an empty value removes them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_LIMIT}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
@@ -3320,8 +3322,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Sets the quota of a namespace.
    *
-   * <p>Replaces all its limits; one that is left out is removed. A limit below the usage deletes
-   * nothing.
+   * <p>A limit that is left out stays as it is. A limit below the usage deletes nothing.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
    *
@@ -3338,6 +3339,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.member("collections", arguments.collections(), null);
     request.member("requests_per_s", RequestBuilder.seconds(arguments.requestsPer()), null);
     request.member("concurrent_queries", arguments.concurrentQueries(), null);
+    request.member("remove", arguments.remove(), null);
     return run(() -> request.send(core(), Quota.class));
   }
 

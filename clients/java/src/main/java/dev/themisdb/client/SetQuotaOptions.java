@@ -2,8 +2,10 @@
 
 package dev.themisdb.client;
 
+import dev.themisdb.client.generated.QuotaLimitName;
 import dev.themisdb.client.generated.QuotaLimits;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +23,14 @@ public final class SetQuotaOptions {
   private final @Nullable Integer collections;
   private final @Nullable Duration requestsPer;
   private final @Nullable Integer concurrentQueries;
+  private final @Nullable List<QuotaLimitName> remove;
 
   private SetQuotaOptions(Builder builder) {
     storedBytes = builder.storedBytes;
     collections = builder.collections;
     requestsPer = builder.requestsPer;
     concurrentQueries = builder.concurrentQueries;
+    remove = builder.remove;
   }
 
   /**
@@ -39,7 +43,7 @@ public final class SetQuotaOptions {
   }
 
   /**
-   * Creates a builder that keeps the current settings.
+   * Creates a builder with the settings that were read.
    *
    * @param current what was read
    * @return a builder
@@ -90,6 +94,15 @@ public final class SetQuotaOptions {
     return concurrentQueries;
   }
 
+  /**
+   * The limits to remove.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable List<QuotaLimitName> remove() {
+    return remove;
+  }
+
   /** A builder for {@link SetQuotaOptions}. */
   public static final class Builder {
 
@@ -97,6 +110,7 @@ public final class SetQuotaOptions {
     private @Nullable Integer collections;
     private @Nullable Duration requestsPer;
     private @Nullable Integer concurrentQueries;
+    private @Nullable List<QuotaLimitName> remove;
 
     private Builder() {}
 
@@ -141,6 +155,17 @@ public final class SetQuotaOptions {
      */
     public Builder concurrentQueries(int concurrentQueries) {
       this.concurrentQueries = concurrentQueries;
+      return this;
+    }
+
+    /**
+     * The limits to remove.
+     *
+     * @param remove the value
+     * @return this builder
+     */
+    public Builder remove(List<QuotaLimitName> remove) {
+      this.remove = List.copyOf(remove);
       return this;
     }
 

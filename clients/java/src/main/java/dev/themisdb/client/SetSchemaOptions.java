@@ -45,7 +45,7 @@ public final class SetSchemaOptions {
   }
 
   /**
-   * Creates a builder that keeps the current settings.
+   * Creates a builder with the settings that were read.
    *
    * @param current what was read
    * @return a builder
@@ -117,7 +117,7 @@ public final class SetSchemaOptions {
   /**
    * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
    * with it, the collection then has the index {@code _primary_key}, which is not listed. The
-   * default is true.
+   * default is true, unless {@code primary_key} is omitted too.
    *
    * @return the value, or null if unset
    */
@@ -187,7 +187,7 @@ public final class SetSchemaOptions {
     /**
      * Whether the primary key also serves ranges, order and prefixes. Unless another index begins
      * with it, the collection then has the index {@code _primary_key}, which is not listed. The
-     * default is true.
+     * default is true, unless {@code primary_key} is omitted too.
      *
      * @param primaryKeyIndex the value
      * @return this builder

@@ -9,7 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection is to be. What is omitted stays as it is.
+ * What a collection is to be. What is omitted stays as it is, also within {@code schema}. But with
+ * {@code model}, {@code options} and {@code indexes} it is a whole definition, and gets only the
+ * constraints that {@code schema} lists.
  *
  * @param name its name
  * @param model its model. With it a missing collection is created; null if absent

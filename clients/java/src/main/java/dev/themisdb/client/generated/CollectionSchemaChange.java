@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param primaryKeyIndex whether the primary key also serves ranges, order and prefixes. Unless
  *     another index begins with it, the collection then has the index {@code _primary_key}, which
- *     is not listed. The default is true; null if absent
+ *     is not listed. The default is true, unless {@code primary_key} is omitted too; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionSchemaChange(
@@ -55,7 +55,8 @@ public record CollectionSchemaChange(
    *     absent
    * @param primaryKeyIndex whether the primary key also serves ranges, order and prefixes. Unless
    *     another index begins with it, the collection then has the index {@code _primary_key}, which
-   *     is not listed. The default is true; null if absent
+   *     is not listed. The default is true, unless {@code primary_key} is omitted too; null if
+   *     absent
    */
   public CollectionSchemaChange {
     Objects.requireNonNull(schema, "schema");
