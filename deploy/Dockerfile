@@ -3,7 +3,8 @@
 #   ./themis package server encryption python
 #   docker build -f deploy/Dockerfile -t themis-server .
 #
-# By default a node needs no login and listens on loopback only, so it needs the host's network:
+# By default a node listens on loopback only, so it needs the host's network. Only its own user and root get in without a
+# token, which `docker exec CONTAINER themis-admin` creates (docs/operate/access.md):
 #   docker run --network host -v themis:/var/lib/themis themis-server
 # On any other address it generates a certificate and a one-time password, and prints how to log in:
 #   docker run -e THEMIS_HTTP_HOST=0.0.0.0 -e THEMIS_HTTP_ADVERTISE=https://db1.example.org:8080 -p 8080:8080 -v themis:/var/lib/themis themis-server

@@ -229,7 +229,7 @@ errors:
   - code: unauthenticated
     status: 401
     title: Not authenticated
-    meaning: The cluster enforces access control, and the request has no valid credentials.
+    meaning: The request has no valid credentials, and the cluster enforces access control or the caller is not the user of a node on loopback.
     cause: No token, one that has expired or was revoked, or a client certificate whose name is not that of a user.
     remedy: Set THEMIS_TOKEN, or send the token in the Authorization header. Log in again if a session has ended.
     retryable: "no"

@@ -32,6 +32,7 @@ info:
     it, a request for one entity gets no `Themis-Role: leader`, and is read strongly unless its session names the shard.
 
     **Access.** A cluster in the mode `enforced` needs `Authorization: Bearer TOKEN` or the client certificate of a user.
+    So does a node on loopback in any mode, except from its own user and root.
     InfluxDB's clients may send the token as `Token` or as the password of `Basic`. `x-themis-access` names the role that an
     operation needs. A namespace in which the caller has no role looks absent. A node that requires a login, and whose
     certificate is from its cluster's CA, serves that CA to anybody as the file `/ca.pem`.
@@ -10306,7 +10307,7 @@ components:
       enum: [reader, writer, admin, operator]
     AccessMode:
       type: string
-      description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse.'
+      description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies and reports `enforced` to all but its own user and root.'
       enum: [open, observe, enforced]
     Login:
       type: object

@@ -728,7 +728,7 @@
 - name: download-outlives-token
   about: "A download outlives its token."
   file: themis_server/files/exports.py
-  find: "access.is_enforced and not access.is_valid(export.creator)"
+  find: "access.enforces(export.creator) and not access.is_valid(export.creator)"
   replace: "False"
   cases:
   - integration/access/test_revocation.py::test_an_expired_token_ends_its_downloads

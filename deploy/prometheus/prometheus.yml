@@ -18,6 +18,8 @@ scrape_configs:
       # List every node and process, including read replicas. These are the ports of `./themis cluster up`.
       - targets: ["127.0.0.1:8080", "127.0.0.1:8081", "127.0.0.1:8082"]
         labels: {cluster: themis}
+    # Unless Prometheus runs as the nodes' user, it needs a read-only token of an operator:
+    # authorization: {credentials_file: /etc/prometheus/themis-token}
     # For nodes that serve HTTPS and require a client certificate:
     #   themis-admin certs client prometheus --into /etc/prometheus/themis
     #   chown -R prometheus: /etc/prometheus/themis

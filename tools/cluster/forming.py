@@ -241,7 +241,6 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
             "node.kind": "data" if number <= plan.nodes else "read_replica",
             "http.host": host,
             "http.port": str(port),
-            "http.allow_insecure": "true",
             "peer.host": host,
             "peer.port": str(port + PEER_OFFSET),
             "peer.tls_ca": str(certs / "ca.pem"),

@@ -22,8 +22,9 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
-from typing import IO, Final, Literal, NamedTuple
+from typing import IO, Any, Final, Literal, NamedTuple
 
 _SELF: Final = Path("/proc/self")
 _IS_LINUX: Final = os.uname().sysname == "Linux"
@@ -275,8 +276,10 @@ def memory_limits(root: Path = Path("/")) -> dict[Path, int]:
 
 def unreclaimable_bytes(group: Path) -> int:
     """Return the memory of a control group that is not page cache, and that the kernel therefore cannot drop."""
-    stated = (line.partition(" ") for line in _lines(group / "memory.stat"))
-    return sum([int(size) for name, _, size in stated if name in ("anon", "shmem", "total_rss", "total_shmem")])
+    sizes = dict([line.split() for line in _lines(group / "memory.stat")])
+    # In v1, `shmem` is the part of `total_shmem` that is not in a descendant.
+    names = ("total_rss", "total_shmem") if "total_rss" in sizes else ("anon", "shmem")
+    return sum([int(sizes.get(name, 0)) for name in names])
 
 
 def leaf_descendants(pid: int) -> dict[int, int]:
@@ -344,10 +347,95 @@ def interface_addresses() -> list[str]:
 
 
 def _interface_names() -> list[str]:
-    # `if_nameindex` opens a netlink socket, which systemd's RestrictAddressFamilies forbids.
+    # `if_nameindex` opens a netlink socket, which systemd's RestrictAddressFamilies may forbid.
     listed = [fields[0].partition(":")[0] for fields in _network_table("dev")[2:]]
     return listed or [name for _, name in socket.if_nameindex()]
 
 
 def _network_table(name: str) -> list[list[str]]:
     return [line.split() for line in _lines(Path("/proc/net") / name)]
+
+
+# The user at the other end of a connection
+
+_NETLINK_SOCK_DIAG: Final = 4
+_SOCK_DIAG_BY_FAMILY: Final = 20
+_NLM_F_REQUEST: Final = 1
+_ANY: Final = 0xFFFFFFFF
+_DIAG_REQUEST: Final = struct.Struct("=IHH8xBBxxI36s4xII")
+"""`nlmsghdr` and `inet_diag_req_v2`: size, type, flags; family, protocol, states, ports and addresses, cookie."""
+_DIAG_RESPONSE: Final = struct.Struct("=4xH10xxB62xII")
+"""Of `nlmsghdr` and `inet_diag_msg`: type; state, user, inode."""
+_DIAG_ENDS: Final = struct.Struct("!HH16s16s")
+_CONNECTED_STATES: Final = (1, 4, 5)
+"""ESTABLISHED, and FIN_WAIT1 and FIN_WAIT2 for a client that has finished sending."""
+
+
+class _TcpSocket(NamedTuple):
+    state: int
+    uid: int
+    inode: int
+
+
+def peer_uid(connection: socket.socket) -> int | None:
+    """Return the user whose socket is the other end of a TCP connection within this machine.
+
+    None if that is not certain: the socket is closed or elsewhere, or the system is not Linux.
+    """
+    if not _IS_LINUX:
+        return None
+    try:
+        family, theirs, ours = connection.family, connection.getpeername(), connection.getsockname()
+        try:
+            found = _diagnose_socket(family, theirs, ours)
+        except OSError:  # a sandbox forbids netlink, or the kernel lacks the module
+            found = _listed_socket(connection.getpeername(), ours)
+        connection.getpeername()  # fails after a reset, when another socket may have taken the port
+    except OSError:
+        return None
+    # A closed socket has no inode, and the kernel may list it as root's.
+    if found is None or found.state not in _CONNECTED_STATES or not found.inode or found.uid == _unmapped_uid():
+        return None
+    return found.uid
+
+
+def _diagnose_socket(family: int, own: tuple[Any, ...], remote: tuple[Any, ...]) -> _TcpSocket:
+    """Look up a socket with sock_diag(7), in constant time; raises `OSError`."""
+    ends = _DIAG_ENDS.pack(own[1], remote[1], socket.inet_pton(family, own[0]), socket.inet_pton(family, remote[0]))
+    header = _DIAG_REQUEST.size, _SOCK_DIAG_BY_FAMILY, _NLM_F_REQUEST
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM, _NETLINK_SOCK_DIAG) as kernel:
+        kernel.send(_DIAG_REQUEST.pack(*header, family, socket.IPPROTO_TCP, _ANY, ends, _ANY, _ANY))
+        response = kernel.recv(_PROC_READ_BYTES, socket.MSG_DONTWAIT)  # the kernel answers within `send`
+    kind, *fields = _DIAG_RESPONSE.unpack_from(response.ljust(_DIAG_RESPONSE.size))
+    if kind != _SOCK_DIAG_BY_FAMILY:
+        raise OSError(errno.ENOENT, "sock_diag has not found the socket")
+    return _TcpSocket(*fields)
+
+
+def _listed_socket(own: tuple[Any, ...], remote: tuple[Any, ...]) -> _TcpSocket | None:
+    """Look up a socket in the lists of all, which takes about 10 ms."""
+    # Java connects to an IPv4 address from an IPv6 socket.
+    for table, prefix in [("tcp6", "")] if ":" in own[0] else [("tcp", ""), ("tcp6", "::ffff:")]:
+        ends = " ".join([f"{_listed_address(prefix + host)}:{port:04X}" for host, port, *_ in (own, remote)])
+        for line in _lines(Path("/proc/net") / table):
+            if ends in line:
+                fields = line.split()
+                return _TcpSocket(int(fields[3], 16), int(fields[7]), int(fields[9]))
+    return None
+
+
+def _listed_address(host: str) -> str:
+    return "".join([f"{word:08X}" for (word,) in struct.iter_unpack("=I", ipaddress.ip_address(host).packed)])
+
+
+@cache
+def _unmapped_uid() -> int | None:
+    """Return the id under which all users outside this process's user namespace appear; None if it has all users."""
+    if sum([int(line.split()[2]) for line in _lines(_SELF / "uid_map")]) == _ANY:
+        return None
+    return int("".join(_lines(Path("/proc/sys/kernel/overflowuid"))) or 65534)
+
+
+def is_from_owner(connection: socket.socket) -> bool:
+    """Whether a TCP connection comes from this process's user, or from root."""
+    return peer_uid(connection) in (0, os.geteuid())

@@ -131,7 +131,6 @@ def test_the_service_starts_without_any_settings_and_tells_systemd_how_it_is(tmp
 
 
 def test_the_addresses_for_a_certificate_are_found_without_a_netlink_socket(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert "AF_NETLINK" not in unit()["RestrictAddressFamilies"][0]
     monkeypatch.delattr(socket, "if_nameindex")
 
     assert "127.0.0.1" in interface_addresses()

@@ -163,13 +163,11 @@ def test_a_first_start_that_is_killed_at_each_step_ends_secure(fleet: Fleet) -> 
 
 def test_an_open_cluster_reaches_the_network_only_by_choice(fleet: Fleet) -> None:
     local = fleet.start(settings={"shards.count": 1})
-    for header in ("X-Forwarded-For", "Forwarded"):
-        httpx.put(local.endpoint + ENTITY, json={"n": 1}, headers={header: "192.0.2.1"}).raise_for_status()
+    httpx.put(local.endpoint + ENTITY, json={"n": 1}).raise_for_status()
     assert local.stop() == 0
-    assert len(logged(local, "access.open.proxied")) == 1
     assert not {"tls", "first-login"} & {file.name for file in local.data.iterdir()}
 
-    node = exposed(fleet, {"http.allow_insecure": True}, data=local.data)
+    node = exposed(fleet, {}, data=local.data)
     refused = node.start_or_refusal()
     assert refused is not None
     assert f"themis-server reset-admin --enforce --data {local.data}" in refused.output

@@ -16,6 +16,7 @@ import pytest
 from server.tests.process import Fleet
 from themis import ThemisClient
 from themis_server import portability
+from themis_server.cli import main as themis_server
 
 ANOTHER_UNIX = """
 import os, sys, time
@@ -39,7 +40,8 @@ def another_unix(tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.slow
 def test_a_node_stores_documents_and_runs_a_large_query(fleet: Fleet, another_unix: dict[str, str]) -> None:
-    node = fleet.start(environment=another_unix, settings={"encryption.key_file": "", "query.inline_max_s": 0})
+    settings = {"encryption.key_file": "", "query.inline_max_s": 0, "http.allow_open": True}
+    node = fleet.start(environment=another_unix, settings=settings)
     assert "this system has no /proc" in node.output()
     with ThemisClient([node.endpoint]) as db:
         list(db.query("FOR n IN 0..299 INSERT {n} INTO things"))
@@ -48,6 +50,20 @@ def test_a_node_stores_documents_and_runs_a_large_query(fleet: Fleet, another_un
     assert sums == list(range(599))
     assert "process_open_fds" in httpx.get(f"{node.endpoint}/metrics", verify=False).text
     assert node.stop() == 0
+
+
+@pytest.mark.medium
+def test_a_node_that_cannot_tell_its_users_apart_trusts_none(fleet: Fleet, another_unix: dict[str, str]) -> None:
+    node = fleet.start(environment=another_unix, settings={"encryption.key_file": ""})
+    refused = httpx.get(f"{node.endpoint}/namespaces")
+    assert refused.status_code == 401
+    assert "themis-server reset-admin" in refused.json()["detail"]
+
+    assert themis_server(["reset-admin", "--data", str(node.data)]) == 0
+    login = {"user": "admin", "password": (node.data / "first-login").read_text().strip(), "new_password": "a new one"}
+    token = httpx.post(f"{node.endpoint}/access/login", json=login).json()["token"]
+
+    assert httpx.get(f"{node.endpoint}/namespaces", headers={"Authorization": f"Bearer {token}"}).status_code == 200
 
 
 def test_files_memory_and_orphans_have_fallbacks(another_unix: dict[str, str]) -> None:

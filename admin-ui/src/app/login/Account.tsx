@@ -62,7 +62,7 @@ export function Account({ caller }: { caller: Caller }) {
                     color="warning"
                     aria-label="No access control"
                     href={href("access", "mode")}
-                    title="Access is not enforced: whoever reaches a node may do everything."
+                    title="Access is not enforced: you may do everything without a login."
                     startIcon={<Icon path={mdiLockOpenVariantOutline} />}
                 >
                     <Box component="span" sx={{ display: { xs: "none", md: "inline" } }}>

@@ -16,7 +16,12 @@ import { times, usersQuery } from "./shared";
 type AccessMode = Api["AccessMode"];
 
 const MODES: { mode: AccessMode; title: string; verb: string; meaning: string }[] = [
-    { mode: "open", title: "Open", verb: "Open to everybody", meaning: "Whoever reaches a node may do everything." },
+    {
+        mode: "open",
+        title: "Open",
+        verb: "Open",
+        meaning: "On loopback, the node's user and root may do everything; elsewhere, whoever reaches a node.",
+    },
     {
         mode: "observe",
         title: "Observe",

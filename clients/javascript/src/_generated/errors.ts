@@ -146,8 +146,8 @@ export const ErrorCode = {
    */
   QUERY_LIMIT: "query_limit",
   /**
-   * 401: The cluster enforces access control, and the request has no valid
-   * credentials.
+   * 401: The request has no valid credentials, and the cluster enforces access
+   * control or the caller is not the user of a node on loopback.
    *
    * Remedy: Set THEMIS_TOKEN, or send the token in the Authorization header.
    * Log in again if a session has ended.

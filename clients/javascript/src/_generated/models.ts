@@ -507,7 +507,8 @@ export type AccessRole = (typeof AccessRole)[keyof typeof AccessRole];
 
 /**
  * `open` allows everything; `observe` too, but lists what `enforced` would
- * refuse.
+ * refuse. A node on loopback applies and reports `enforced` to all but its own
+ * user and root.
  */
 export const AccessMode = {
   /** `open`. */
@@ -520,7 +521,8 @@ export const AccessMode = {
 
 /**
  * `open` allows everything; `observe` too, but lists what `enforced` would
- * refuse.
+ * refuse. A node on loopback applies and reports `enforced` to all but its own
+ * user and root.
  */
 export type AccessMode = (typeof AccessMode)[keyof typeof AccessMode];
 

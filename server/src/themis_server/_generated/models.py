@@ -440,7 +440,9 @@ backups, and is an operator.
 """
 
 AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
-"""`open` allows everything; `observe` too, but lists what `enforced` would refuse."""
+"""`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies
+and reports `enforced` to all but its own user and root.
+"""
 
 QuotaLimitName: TypeAlias = Literal["stored_bytes", "collections", "requests_per_s", "concurrent_queries"]
 """The name of a limit of a quota."""

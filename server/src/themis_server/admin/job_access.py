@@ -38,11 +38,11 @@ class JobAccess:
 
     def permits(self, job: Job, action: JobAction) -> bool:
         """Whether `check` would pass."""
-        return not self._access.is_enforced or self._missing_role(job, action) is None
+        return not self._access.enforces(self._principal) or self._missing_role(job, action) is None
 
     def check(self, job: Job, action: JobAction) -> None:
         """Raise forbidden unless the caller may control a job that it sees; in the mode observe, only report that."""
-        principal, is_enforced = self._principal, self._access.is_enforced
+        principal, is_enforced = self._principal, self._access.enforces(self._principal)
         if not (is_enforced or principal.user) or (missing := self._missing_role(job, action)) is None:
             return
         event = AccessEvent("refused" if is_enforced else "would_refuse", principal.user, principal.token_id, *missing)

@@ -66,7 +66,7 @@ class Refusals:
         access.listeners.append(self._record)
 
     def _record(self, event: AccessEvent) -> None:
-        if self._access.records.mode != "open" and event.kind != "data":
+        if event.kind == "refused" or (self._access.records.mode != "open" and event.kind != "data"):
             shown = event._replace(user=user_text(event.user), target=user_text(event.target))
             _log.info(f"access.{event.kind}", **{k: v for k, v in shown._asdict().items() if v and k != "kind"})
         if event.kind in ("refused", "would_refuse"):

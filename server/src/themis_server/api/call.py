@@ -30,6 +30,7 @@ from themis_server.security.rights import NOBODY, Principal
 
 if TYPE_CHECKING:
     from themis_server.api.gate import Gate
+    from themis_server.metadata.catalog.access import Mode
 
 ANY_MEDIA_TYPE: Final = "*/*"
 # Beside its documents, a transaction has the URNs, names and versions of up to 20,000 operations.
@@ -113,6 +114,10 @@ class Call(msgspec.Struct, eq=False):
     details: Mapping[str, str] = {}
     received: bytes = b""
     usage: CollectionUsage | None = None
+
+    def access_mode(self) -> Mode:
+        """Return the access mode that applies to the caller."""
+        return self._gate.mode_for(self)
 
     def urn(self) -> tuple[str, str]:
         """Return the URN of the path as (normalised text up to the uuid, uuid in lower case)."""

@@ -103,7 +103,6 @@ class Edge:
         self._response_budget = BodyBudget(_RESPONSE_BUDGET_RATIO * config.limits.bodies_bytes_max, "responses")
         self._hosts = None if config.http.tls else LocalHosts(config.http)
         self._authority = authority_file(config)
-        self._watches_for_proxy = not config.http.tls_client_ca
         proxies = config.http.trusted_proxies
         self._proxies = TrustedProxies(proxies, config.http.trusted_proxy_header) if proxies else None
         self._header_bytes_max = max(config.limits.header_bytes_max, _OIDC_HEADER_BYTES if config.oidc.issuer else 0)
@@ -184,8 +183,6 @@ class Edge:
                 path = self._absolute_form(request)
             if self._proxies is not None:
                 request.origin.address = self._proxies.client_address(request.origin.peer, headers)
-            if self._watches_for_proxy and ("X-Forwarded-For" in headers or "Forwarded" in headers):
-                self._warn_of_proxy(request)
             if self._hosts is not None:
                 self._hosts.check(headers)
             if request.method not in _SAFE_METHODS:
@@ -276,16 +273,6 @@ class Edge:
             self._response_budget.release(response.reserved_bytes)
         if self._closing and not self.in_flight:
             self._drained.set()
-
-    def _warn_of_proxy(self, request: Request) -> None:
-        if not self._gate.is_enforced:
-            self._watches_for_proxy = False
-            _log.warning(
-                "access.open.proxied",
-                why="a proxy forwards requests to this node, and whoever reaches it has full access; "
-                "see themis-admin access enforce",
-                proxy=request.origin.peer,
-            )
 
     async def _serve_console(self, request: Request, path: str, request_id: str) -> Response:
         try:

@@ -13,11 +13,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
 
+from msgspec.structs import replace
+
 from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.api.authentication import Authenticator
+from themis_server.api.local_trust import LocalTrust
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl, AccessEvent
+from themis_server.metadata.catalog.access import Mode
 from themis_server.security.rights import ALL, NOBODY, Rights, Role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -92,8 +96,14 @@ class Gate:
     """Sets `Call.principal`, and refuses callers. Event loop only."""
 
     def __init__(
-        self, access: AccessControl, authenticator: Authenticator, clock: Clock, key_retention_ms: int
+        self,
+        access: AccessControl,
+        authenticator: Authenticator,
+        trust: LocalTrust,
+        clock: Clock,
+        key_retention_ms: int,
     ) -> None:
+        self._trust = trust
         self._key_retention_ms = key_retention_ms
         self._access = access
         self._records = access.records
@@ -101,15 +111,19 @@ class Gate:
         self._authenticator = authenticator
         self._now_ms = clock.unix_ms
 
-    @property
-    def is_enforced(self) -> bool:
-        """Whether callers are refused."""
-        return self._access.is_enforced
+    def mode_for(self, call: Call) -> Mode:
+        """Return the access mode that applies to a caller."""
+        return "enforced" if self._is_untrusted(call) else self._records.mode
+
+    def _is_untrusted(self, call: Call) -> bool:
+        return self._records.mode != "enforced" and not self._trust.covers(call.request)
 
     def passes(self, call: Call) -> bool:
         """Admit a call if that needs no waiting; False: call `admit`."""
         rule = _RULES[call.operation.operation_id]
-        if self._records.mode == "open" or rule.is_public:
+        mode = self._records.mode
+        is_untrusted = mode != "enforced" and not rule.is_public and not self._trust.covers(call.request)
+        if (mode == "open" and not is_untrusted) or rule.is_public:
             return not (rule.identifies or (rule.changes and self._lacks_key_owner(call)))
         principal = self._authenticator.known(call.request)
         rights = self._records.rights(principal)
@@ -120,7 +134,7 @@ class Gate:
             namespace = call.raw_path_values[0] if rule.has_namespace else ""
             if rule.missing_in(rights, namespace) is not None:
                 return False
-        call.principal = principal
+        call.principal = replace(principal, is_untrusted=True) if is_untrusted else principal
         return True
 
     def may_predate_mode(self, origin: KeyOrigin) -> bool:
@@ -148,26 +162,32 @@ class Gate:
             if self.passes(call):
                 return
         reason = await self._identify(call)
-        if call.principal.user and self._access.is_enforced and self._missing_in(call) is not None:
+        if call.principal.user and self._access.enforces(call.principal) and self._missing_in(call) is not None:
             await self._access.catch_up()
         self._check(call, reason)
 
     async def _identify(self, call: Call) -> str:
         """Set the principal of a call; returns why its token is refused, if that is known."""
+        reason = ""
         try:
             if (token := call.token_parameter()) is not None:
                 call.principal = await self._authenticator.identify_for_saved_query(call.request, token)
             else:
                 call.principal = await self._authenticator.identify(call.request, call.password_parameter())
         except TokenRefused as refusal:
-            call.principal = NOBODY
-            return str(refusal)
-        return ""
+            call.principal, reason = NOBODY, str(refusal)
+        self._mark(call)
+        return reason
+
+    def _mark(self, call: Call) -> None:
+        if self._is_untrusted(call):
+            call.principal = replace(call.principal, is_untrusted=True)
 
     async def recheck(self, call: Call) -> None:
         """Raise as `admit` if a call that has waited would not be admitted now."""
         if not self.passes(call):
-            # It may have arrived in the mode open.
+            # It may have arrived in another mode.
+            self._mark(call)
             self._check(call, "" if call.principal.user else await self._identify(call))
 
     async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
@@ -179,7 +199,7 @@ class Gate:
                 if task.done():
                     return task.result()
                 left_s = (self._records.rights(call.principal).expires_ms - self._now_ms()) / 1000
-                timeout_s = left_s if self._access.is_enforced and math.isfinite(left_s) else None
+                timeout_s = left_s if self._access.enforces(call.principal) and math.isfinite(left_s) else None
                 either: list[asyncio.Future[Any]] = [task, self._records.next_change()]
                 await asyncio.wait(either, timeout=timeout_s, return_when=asyncio.FIRST_COMPLETED)
         finally:
@@ -197,23 +217,39 @@ class Gate:
         )
 
     def _check(self, call: Call, reason: str) -> None:
-        if self._records.mode == "open":
+        is_enforced = self._access.enforces(call.principal)
+        if self._records.mode == "open" and not is_enforced:
             return
         role, namespace = _RULES[call.operation.operation_id].role, ""
         if not self._access.is_valid(call.principal):
-            role, error = None, _unauthenticated(call, reason)
+            role, error = None, self._unauthenticated(call, reason)
         elif role is not None and (missing := self._missing_in(call)) is not None:
             namespace, error = missing, self._access.refusal(call.principal, role, missing)
         else:
             return
         event = event_of(call)._replace(role=role or "", namespace=namespace)
-        if not self._access.is_enforced:
+        if not is_enforced:
             if not call.would_be_refused:  # `recheck` comes here again
                 call.would_be_refused = True
                 self._access.report(event._replace(kind="would_refuse"))
             return
         self._access.report(event._replace(kind="refused", status=error.status))
         raise error
+
+    def _unauthenticated(self, call: Call, reason: str) -> ThemisServerError:
+        if reason:
+            detail = reason
+        elif "Authorization" in call.headers or call.request.origin.delegate is not None:
+            detail = "the token is unknown, expired or revoked; log in again, or ask an admin for a new one"
+        elif call.password_parameter():
+            detail = "the parameter p is not a valid token; give an API token as the password"
+        elif call.principal.is_untrusted:
+            detail = self._trust.refusal(call.request)
+        else:
+            detail = (
+                "this cluster requires a token (THEMIS_TOKEN, or Authorization: Bearer) or the certificate of a user"
+            )
+        return ThemisServerError(ErrorCode.UNAUTHENTICATED, detail)
 
 
 def event_of(call: Call) -> AccessEvent:
@@ -227,15 +263,3 @@ def event_of(call: Call) -> AccessEvent:
         address=call.request.origin.address,
         request_id=call.request_id,
     )
-
-
-def _unauthenticated(call: Call, reason: str) -> ThemisServerError:
-    if reason:
-        detail = reason
-    elif "Authorization" in call.headers or call.request.origin.delegate is not None:
-        detail = "the token is unknown, expired or revoked; log in again, or ask an admin for a new one"
-    elif call.password_parameter():
-        detail = "the parameter p is not a valid token; give an API token as the password"
-    else:
-        detail = "this cluster requires a token (THEMIS_TOKEN, or Authorization: Bearer) or the certificate of a user"
-    return ThemisServerError(ErrorCode.UNAUTHENTICATED, detail)

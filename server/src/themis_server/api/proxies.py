@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from multidict import CIMultiDictProxy
 
-_PROXY_HEADERS: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
+PROXY_HEADERS: Final = ("X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "Forwarded", "X-Real-IP", "Via")
 _HOPS_MAX: Final = 32
 _HOP_CHARS_MAX: Final = 100
 _FOR: Final = re.compile(r'(?:^|;)\s*for="?([^";]*)', re.IGNORECASE)
@@ -24,7 +24,7 @@ _WITH_PORT: Final = re.compile(r"\[(.+)\](?::[\w.-]+)?|([0-9.]+):[\w.-]+")
 
 def is_forwarded(headers: CIMultiDictProxy[str]) -> bool:
     """Whether a request says that it has passed a proxy."""
-    return any(map(headers.__contains__, _PROXY_HEADERS))
+    return not headers.keys().isdisjoint(PROXY_HEADERS)
 
 
 class TrustedProxies:

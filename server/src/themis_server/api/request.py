@@ -36,6 +36,8 @@ class Origin:
     """For a child process of the node: on whose behalf it runs."""
     certified: Principal = NOBODY
     """The user of its client certificate, once a request has looked that up."""
+    is_owner: bool | None = None
+    """Whether it is the node's user or root, once a request has looked that up."""
     last_headers: str = LAST_HEADERS
     """They end the head of each response to it."""
 

@@ -89,7 +89,7 @@ class AccessRestore:
         if not may_change:
             return [
                 f"the access mode was {mode}, but this cluster stays {self._live.mode}: "
-                "anybody can read the restored data until you run `themis-admin access enforce`"
+                "the restored data needs no login until you run `themis-admin access enforce`"
             ]
         await self._commit([], mode)
         return [f"the access mode is {mode} again; log in as a restored user, or run `themis-server reset-admin`"]

@@ -42,6 +42,7 @@ def run(arguments: argparse.Namespace) -> int:
     """Print the URL of the directory's node, and keep that running until standard input has a line or ends."""
     with suppress(PermissionError):  # started from a shell
         os.setsid()  # an application that handles Ctrl-C still needs its database
+    os.umask(0o077)
     data: Path = arguments.data.expanduser().resolve()
     folder = data / _FOLDER
     try:

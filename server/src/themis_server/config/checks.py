@@ -47,15 +47,14 @@ def check(config: Config) -> list[str]:
 def warnings(config: Config) -> list[str]:
     """Return one line for each risky but allowed setting; the node logs them at startup."""
     found = []
-    if config.http.allow_open and not config.http.loopback and not config.http.tls_client_ca:
+    if config.http.allow_open and not config.http.tls_client_ca:
         found.append(
             f"http.allow_open: whoever reaches {config.http.host} can read and drop everything until access is enforced"
-            + ("" if config.http.tls else "; data, passwords and tokens cross the network in clear")
-        )
-    if config.http.loopback and not config.http.tls and not config.http.allow_insecure:
-        found.append(
-            f"http.host: {config.http.host} is served without TLS, and to every user of this machine "
-            "unless access is enforced (set http.allow_insecure = true to silence this warning)"
+            + (
+                ""
+                if config.http.tls or config.http.loopback
+                else "; data, passwords and tokens cross the network in clear"
+            )
         )
     if not HAS_PROC:
         found.append("query.memory_bytes_max: this system has no /proc, so a query that exceeds it is not stopped")
@@ -63,10 +62,6 @@ def warnings(config: Config) -> list[str]:
         found.append("raft.fsync: disabled, a power failure loses acknowledged writes")
     if config.storage.disk_reserve_bytes == 0:
         found.append("storage.disk_reserve_bytes: 0, a full disk stops the node instead of refusing writes")
-    if config.peer.allow_insecure:
-        found.append(
-            "peer.allow_insecure: peer traffic does not use TLS; anyone who can reach the port has full access"
-        )
     found += _verbatim_warnings(config)
     found += check_key_permissions("http.tls_key", config.http.tls_key)
     found += check_key_permissions("peer.tls_key", config.peer.tls_key)

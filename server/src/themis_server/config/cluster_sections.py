@@ -60,8 +60,8 @@ class Peer(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         bool,
         Meta(
             description=(
-                "Open the peer port without TLS. For benchmarks, on a loopback address only: anyone who can "
-                "reach the port has full access."
+                "Open the peer port without TLS. For benchmarks, on a loopback address only. It admits the node's "
+                "user and root."
             )
         ),
     ] = False

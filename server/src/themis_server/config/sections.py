@@ -205,16 +205,12 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         str,
         Meta(extra=PATH, description="Directory with a build of the web console to serve. Empty: the bundled one."),
     ] = ""
-    allow_insecure: Annotated[
-        bool,
-        Meta(description="Silences the startup warning about plain HTTP on loopback. It opens no other address."),
-    ] = False
     allow_open: Annotated[
         bool,
         Meta(
             description=(
-                "Treat any address like loopback: no generated certificate and no first admin. Until access is "
-                "enforced, whoever reaches the port can read and drop everything."
+                "Require no credentials of other users and machines, and generate no certificate and no first admin. "
+                "Until access is enforced, whoever reaches the port can read and drop everything."
             )
         ),
     ] = False
@@ -233,6 +229,11 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     def requires_login(self) -> bool:
         """Whether only TLS and access control can protect the port, and the node must see to both."""
         return not (self.loopback or self.tls_client_ca or self.allow_open)
+
+    @property
+    def trusts_only_owner(self) -> bool:
+        """Whether all but the node's user and root need credentials in every access mode."""
+        return self.loopback and not (self.tls_client_ca or self.allow_open)
 
     def endpoint(self, port: int | None = None) -> str:
         """Return the URL that the topology publishes; `port` is the bound one where the setting is 0."""

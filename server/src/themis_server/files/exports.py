@@ -165,7 +165,7 @@ class Exports:
         access = self._access
         if isinstance(export.source, ListRows) and not all(map(access.is_current, export.namespaces)):
             return False  # it reads by name, and would list the next tenant's rows
-        has_expired = access.is_enforced and not access.is_valid(export.creator)
+        has_expired = access.enforces(export.creator) and not access.is_valid(export.creator)
         return not has_expired and access.still_reads(export.creator, export.namespaces)
 
     def take(self, ticket: str) -> Export:

@@ -22,6 +22,7 @@ from themis_server.peer.admission import ConnectionLimiter, Permit
 from themis_server.peer.counters import Counters
 from themis_server.peer.limits import PeerLimits
 from themis_server.peer.sockets import PREAMBLE_BYTES, kind_of, tune
+from themis_server.portability import is_from_owner
 
 __all__ = ["AcceptedSocket", "PeerListener", "Route", "check_address"]
 
@@ -59,7 +60,14 @@ class PeerListener:
     """Listens on the peer port; everything here belongs to one loop."""
 
     def __init__(
-        self, host: str, port: int, routes: Mapping[bytes, Route], limits: PeerLimits, counters: Counters
+        self,
+        host: str,
+        port: int,
+        routes: Mapping[bytes, Route],
+        limits: PeerLimits,
+        counters: Counters,
+        *,
+        only_owner: bool = False,
     ) -> None:
         """Prepare to listen.
 
@@ -69,10 +77,12 @@ class PeerListener:
             routes: by kind of connection (`sockets.KIND_*`); other kinds are closed.
             limits: the preamble timeout and the limits on unauthenticated connections.
             counters: the counters of the listener's loop.
+            only_owner: whether to close the connections of all but the node's user and root, for want of TLS.
         """
         self.port = port
         self.limiter = ConnectionLimiter(limits)
         self._host = host
+        self._only_owner = only_owner
         self._routes = routes
         self._limits = limits
         self._counters = counters
@@ -120,6 +130,10 @@ class PeerListener:
                 self._loop.remove_reader(self._sock.fileno())
                 self._paused = self._loop.call_later(_NO_DESCRIPTORS_WAIT_S, self._resume)
                 return
+            if self._only_owner and not is_from_owner(sock):
+                _log.warning("peer.refused", address=address[0], reason="without TLS, only the node's user gets in")
+                sock.close()
+                continue
             permit = self.limiter.enter(address[0], self._loop.time())
             if not isinstance(permit, Permit):
                 if permit == "too_fast":

@@ -49,6 +49,8 @@ class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True
     is_system: bool = False
     external: ExternalRights | None = None
     """Set for a user of the OIDC provider, who has no record in the cluster."""
+    is_untrusted: bool = False
+    """Whether it has only its grants in every access mode, like another user of the node's machine."""
 
 
 NOBODY: Final = Principal()

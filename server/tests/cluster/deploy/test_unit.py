@@ -28,7 +28,7 @@ print(json.dumps({
     "cannot write elsewhere": fails(lambda: open("/srv/file", "w")),
     "cannot see homes": fails(lambda: os.listdir("/root")),
     "has its own /tmp": not os.path.exists("/tmp/shared"),
-    "has no netlink": fails(lambda: socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)),
+    "has no other address family": fails(lambda: socket.socket(socket.AF_VSOCK, socket.SOCK_STREAM)),
     "cannot set the user id bit": fails(lambda: os.chmod("/var/lib/themis", 0o4700)),
 }))
 """

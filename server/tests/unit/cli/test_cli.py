@@ -131,7 +131,7 @@ def test_wrong_usage_exits_with_2(argv: list[str], capsys: pytest.CaptureFixture
 
 def test_config_check_accepts_a_good_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "themis.toml"
-    file.write_text("[http]\nallow_insecure = true\n[raft]\nfsync = false\n")
+    file.write_text("[raft]\nfsync = false\n")
 
     assert main(["config", "check", str(file)]) == 0
 

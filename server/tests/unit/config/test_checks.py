@@ -35,7 +35,7 @@ def test_any_other_bind_requires_a_login(host: str) -> None:
 
 
 def test_only_client_certificates_or_allow_open_spare_the_login(tmp_path: Path) -> None:
-    http = replace(tls(tmp_path), host="10.0.0.1", allow_insecure=True)
+    http = replace(tls(tmp_path), host="10.0.0.1")
 
     assert http.requires_login
     assert not replace(http, tls_client_ca=http.tls_cert).requires_login
@@ -144,11 +144,10 @@ def test_risky_settings_give_warnings(tmp_path: Path) -> None:
     risky = Config(raft=Raft(fsync=False), storage=Storage(disk_reserve_bytes=0))
 
     assert [warning.split(":")[0] for warning in warnings(risky)] == [
-        "http.host",
         "raft.fsync",
         "storage.disk_reserve_bytes",
     ]
-    assert warnings(Config(http=Http(allow_insecure=True))) == []
+    assert warnings(Config()) == []
 
 
 def test_a_key_that_others_can_read_is_warned_about(tmp_path: Path) -> None:
@@ -161,7 +160,7 @@ def test_a_key_that_others_can_read_is_warned_about(tmp_path: Path) -> None:
 
 
 def test_a_value_that_keeps_its_quotes_is_warned_about() -> None:
-    config = Config(http=Http(allow_insecure=True), node=Node(data_dir='"data"'))
+    config = Config(node=Node(data_dir='"data"'))
 
     assert warnings(config) == [
         "node.data_dir: '\"data\"' is used with its surrounding spaces and quotes; it differs from 'data'"

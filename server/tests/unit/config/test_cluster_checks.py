@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from themis_server.config import Cluster, Config, Http, Limits, Metadata, Peer, Raft, Shards, check, warnings
+from themis_server.config import Cluster, Config, Limits, Metadata, Peer, Raft, Shards, check, warnings
 
 
 def peer(directory: Path) -> Peer:
@@ -135,13 +135,10 @@ def test_the_token_table_has_a_limit() -> None:
 
 
 def test_risky_settings_give_warnings(tmp_path: Path) -> None:
-    quiet = Http(allow_insecure=True)
     secured = peer(tmp_path)
 
-    assert warnings(Config(http=quiet, peer=secured)) == []
+    assert warnings(Config(peer=secured)) == []
     Path(secured.tls_key).chmod(0o640)
-    (warning,) = warnings(Config(http=quiet, peer=secured))
+    (warning,) = warnings(Config(peer=secured))
     assert warning.startswith("peer.tls_key:")
     assert warning.endswith("make it `chmod 600`")
-    (warning,) = warnings(Config(http=quiet, peer=Peer(allow_insecure=True)))
-    assert warning.startswith("peer.allow_insecure:")

@@ -89,7 +89,7 @@ class AccessHandlers:
         caller = call.principal
         token = self._records.tokens.get(caller.token_id)
         body = models.Caller(
-            mode=self._records.mode,
+            mode=call.access_mode(),
             user=caller.user or None,
             grants=_grants(caller.user, self._records.rights(caller).grants),
             credential=None if token is None else models.AccessToken(**_token_fields(caller.token_id, token)),

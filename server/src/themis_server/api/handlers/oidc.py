@@ -49,7 +49,7 @@ class OidcHandlers:
                 client = msgspec.structs.replace(client, authorization_endpoint=endpoint)
             except ProviderError as error:
                 client = msgspec.structs.replace(client, problem=str(error))
-        return Response(200, _encode(models.LoginMethods(mode=self._records.mode, oidc=client)))
+        return Response(200, _encode(models.LoginMethods(mode=call.access_mode(), oidc=client)))
 
     async def log_in(self, call: Call) -> Response:
         """Exchange an authorization code for a token."""

@@ -284,7 +284,11 @@ def observe(client: Client, options: argparse.Namespace) -> int:
 def open_access(client: Client, options: argparse.Namespace) -> int:
     """Switch to the mode open."""
     _stop_enforcing(client, options, "open")
-    return _show({"mode": "open"}, options, "access is open to everybody")
+    return _show(
+        {"mode": "open"},
+        options,
+        "access is open: a node on loopback admits its user and root, any other node everybody",
+    )
 
 
 def _stop_enforcing(client: Client, options: argparse.Namespace, mode: str) -> None:

@@ -39,7 +39,7 @@ def may_stop(access: AccessControl, principal: Principal, query: QueryInfo, *, o
 def supervises(access: AccessControl, principal: Principal) -> bool:
     """Whether a principal may stop queries beyond those that count as its own."""
     rights = access.records.rights(principal)
-    return access.is_enforced and (bool(rights.namespaces["admin"]) or rights.operates(changes=True))
+    return access.enforces(principal) and (bool(rights.namespaces["admin"]) or rights.operates(changes=True))
 
 
 def rights_revoked() -> ThemisServerError:

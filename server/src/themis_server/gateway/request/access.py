@@ -3,6 +3,8 @@
 open        everything is allowed, and nobody is identified
 observe     everything is allowed, and what would be refused is reported
 enforced    only what a grant allows
+
+For a principal that `is_untrusted`, the mode is always enforced.
 """
 
 from __future__ import annotations
@@ -60,8 +62,12 @@ class AccessControl:
 
     @property
     def is_enforced(self) -> bool:
-        """Whether requests are refused."""
+        """Whether all callers need credentials."""
         return self.records.mode == "enforced"
+
+    def enforces(self, principal: Principal) -> bool:
+        """Whether a principal has only what its grants allow."""
+        return self.records.mode == "enforced" or principal.is_untrusted
 
     def report(self, event: AccessEvent) -> None:
         """Pass an event to the listeners."""
@@ -74,7 +80,7 @@ class AccessControl:
 
     def allows(self, principal: Principal, role: Role, namespace: str) -> bool:
         """Whether a principal may act in a role. Use it to filter; it reports nothing."""
-        return self.records.mode != "enforced" or self.records.rights(principal).has(role, namespace)
+        return not self.enforces(principal) or self.records.rights(principal).has(role, namespace)
 
     def namespace_id(self, name: str) -> NamespaceId:
         """Return the identity of the namespace that has a name now."""
@@ -92,12 +98,12 @@ class AccessControl:
     def admits(self, principal: Principal, role: Role, namespace: str) -> bool:
         """Like `allows`, for an attempt to act: in the mode observe, a missing role is reported."""
         records = self.records
-        if records.mode == "open":
+        if records.mode == "open" and not principal.is_untrusted:
             return True
         held = records.rights(principal).namespaces[role]
         if namespace in held or ALL in held:  # `Rights.has`, without the call: every read comes here
             return True
-        if records.mode == "enforced":
+        if self.enforces(principal):
             return False
         if principal.user:  # a request without credentials was reported when it arrived
             self.report(AccessEvent("would_refuse", principal.user, principal.token_id, role, namespace))
@@ -137,7 +143,7 @@ class AccessControl:
 
     def readable(self, principal: Principal) -> frozenset[str]:
         """Return the namespaces that a principal may read; they include `ALL` if it may read any."""
-        if self.records.mode != "enforced":
+        if not self.enforces(principal):
             return _EVERYTHING
         return self.records.rights(principal).namespaces["reader"]
 
@@ -158,6 +164,6 @@ class AccessControl:
 
     def owns(self, principal: Principal, creator: Principal) -> bool:
         """Whether a principal may use a cursor or an import: it belongs to the user who created it."""
-        if self.records.mode != "enforced" or principal.is_system:
+        if not self.enforces(principal) or principal.is_system:
             return True
         return bool(principal.user_id) and principal.user_id == creator.user_id

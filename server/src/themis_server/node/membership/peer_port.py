@@ -218,6 +218,7 @@ class PeerPort:
             },
             limits=self._limits,
             counters=self.stream_counters,
+            only_owner=self.tls is None,
         )
         listener = self._listener
 

@@ -16,6 +16,7 @@ from themis_server.api.authentication import Authenticator
 from themis_server.api.gate import Gate
 from themis_server.api.handlers.access import AccessHandlers
 from themis_server.api.handlers.oidc import OidcHandlers
+from themis_server.api.local_trust import LocalTrust
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway
@@ -51,6 +52,6 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
         logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
         jobs = {"oidc-keys": provider.keep_current}
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
-    gate = Gate(gateway.access, authenticator, clock, config.idempotency.retention_ms)
+    gate = Gate(gateway.access, authenticator, LocalTrust(config.http), clock, config.idempotency.retention_ms)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
     return AccessServices(gate, users, credentials, refusals, handlers, oidc_handlers, jobs)

@@ -20,7 +20,7 @@ _HOLD = "import sys; held = b'x' * (int(sys.argv[1]) << 20); print(flush=True); 
 
 
 @pytest.mark.parametrize(
-    "stat", ["anon 600\nshmem 300\nfile 9000", "rss 1\ntotal_rss 600\ntotal_shmem 300\ncache 9000"]
+    "stat", ["anon 600\nshmem 300\nfile 9000", "rss 1\nshmem 200\ntotal_rss 600\ntotal_shmem 300\ncache 9000"]
 )
 def test_only_a_large_worker_is_killed_and_only_above_the_threshold(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, stat: str

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * {@code open} allows everything; {@code observe} too, but lists what {@code enforced} would
- * refuse.
+ * refuse. A node on loopback applies and reports {@code enforced} to all but its own user and root.
  */
 public enum AccessMode {
   /** {@code open}. */

@@ -166,7 +166,8 @@ public enum ErrorCode {
   QUERY_LIMIT("query_limit", 400, "Query limit exceeded", Retryable.NO, false),
 
   /**
-   * 401: The cluster enforces access control, and the request has no valid credentials.
+   * 401: The request has no valid credentials, and the cluster enforces access control or the
+   * caller is not the user of a node on loopback.
    *
    * <p>What to do: Set THEMIS_TOKEN, or send the token in the Authorization header. Log in again if
    * a session has ended.
