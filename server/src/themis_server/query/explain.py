@@ -11,6 +11,7 @@ import msgspec
 
 from themis_server.indexes.paths import path_label
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.query.aggregates.percentiles import PERCENTILE, percentile_of
 from themis_server.query.cost.cardinality import ARRAY_LENGTH, default_selectivity
 from themis_server.query.cost.plan_estimates import ScanEstimate
 from themis_server.query.execution.profiling import Profiler
@@ -418,7 +419,10 @@ class _Explainer:
         parts = []
         for aggregate in aggregates:
             value = "" if aggregate.value is None else self._text(aggregate.value)
-            parts.append(f"{aggregate.variable.name} = {aggregate.aggregate}({value})")
+            name = aggregate.aggregate.partition(" ")[0]
+            if name == PERCENTILE and (wanted := percentile_of(aggregate.aggregate)) is not None:
+                value += f', {float(wanted.percent):.15g}, "{wanted.method}"'
+            parts.append(f"{aggregate.variable.name} = {name}({value})")
         return ", ".join(parts)
 
     def _text(self, node: Node) -> str:

@@ -36,6 +36,7 @@ _PLANNED_ARGUMENTS: Final = {
     "KEEP": 1,
     "UNSET": 1,
     "HAS": 1,
+    "PERCENTILE": 1,
 }
 """The first such argument of a function; all later ones are too."""
 

@@ -142,7 +142,16 @@ OPERATIONS: Final = (
         ),
         "Groups rows by equal values and returns the groups sorted by those values. Only the variables it defines are "
         "visible afterwards. `INTO groups` collects each group's rows as objects with one attribute per variable; "
-        "`KEEP` selects the variables.",
+        "`KEEP` selects the variables.\n\n"
+        "| aggregate | of a group's rows |\n|---|---|\n"
+        "| `COUNT`, `LENGTH` | how many there are, also those whose value is null |\n"
+        "| `COUNT_DISTINCT`, `UNIQUE`, `SORTED_UNIQUE` | the distinct values, of which null is one |\n"
+        "| `PUSH` | all values |\n"
+        "| `MIN`, `MAX` | of the values of any type except null |\n"
+        "| `SUM`, `DECIMAL_SUM`, `AVERAGE`, `VARIANCE_*`, `STDDEV_*`, `BIT_AND`, `BIT_OR`, `BIT_XOR` | as for an "
+        "array, without the nulls; `SUM` of no rows is null |\n"
+        "| `MEDIAN(value)`, `PERCENTILE(value, percent, method?)` | exact, as for an array; `percent` and `method` are "
+        "constants or bind parameters |",
         Example(
             'FOR p IN [{c: "Bonn", age: 31}, {c: "Ulm", age: 20}, {c: "Bonn", age: 47}] '
             "COLLECT city = p.c AGGREGATE oldest = MAX(p.age), n = COUNT() RETURN {city, oldest, n}",
@@ -288,18 +297,28 @@ def _functions() -> Iterator[str]:
         "Function names are case-insensitive. `?` marks an optional argument and `...` any number of arguments. An "
         "invalid argument gives null and a warning, or an error in a query that writes.\n"
     )
-    for family, members in groupby(functions(), attrgetter("family")):
+    for family, group in groupby(functions(), attrgetter("family")):
+        members = list(group)
         yield f"### {family}\n"
+        if members[0].introduction:
+            yield f"{members[0].introduction}\n"
         yield "| function | description | example |\n|---|---|---|"
         yield from [_row(function) for function in members]
         yield ""
+        for function in members:
+            yield from [f"For `{function.name}`:\n\n{one}\n" for one in function.details if _is_table(one)]
+
+
+def _is_table(paragraph: str) -> bool:
+    return paragraph.startswith("|")
 
 
 def _row(function: Function) -> str:
     also = f" (also {', '.join([f'`{name}`' for name in function.aliases])})" if function.aliases else ""
     examples = "<br>".join([f"{_code(example.call)} → {_code(example.value)}" for example in function.examples])
     call = f"{function.name}({', '.join(function.parameters)})"
-    return f"| {_code(call)}{also} | {_cell(function.summary)} | {examples} |"
+    paragraphs = [function.summary, *["See the table below." if _is_table(one) else one for one in function.details]]
+    return f"| {_code(call)}{also} | {_cell(' '.join(paragraphs))} | {examples} |"
 
 
 def _code(text: str) -> str:

@@ -42,8 +42,9 @@ def fetch_all(node: Asking, query: str, **options: Any) -> tuple[list[Any], dict
         (f"{_TEXTS} COLLECT t = text RETURN SUBSTRING(t, 600)", sorted(set(_ENDS))),
         (f"{_TEXTS} COLLECT AGGREGATE n = COUNT_DISTINCT(text) RETURN n", [len(set(_ENDS))]),
         (f"FOR t IN ({_TEXTS} RETURN DISTINCT text) RETURN SUBSTRING(t, 600)", list(dict.fromkeys(_ENDS))),
+        ("FOR i IN 1..2000001 COLLECT AGGREGATE m = MEDIAN(i * 7919 % 2000001) RETURN m", [1_000_000]),
     ],
-    ids=["sort", "collect", "count distinct", "distinct"],
+    ids=["sort", "collect", "count distinct", "distinct", "median"],
 )
 def test_a_query_larger_than_its_memory_spills(shop: Asking, query: str, expected: list[Any]) -> None:
     before = metric(shop, "themis_query_spilled_bytes_total")

@@ -9,7 +9,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.registry import FUNCTIONS, Example
 from themis_server.query.geometry import prepared
 from themis_server.query.parser import keywords
-from themis_server.query.reference import OPERATIONS, Operation
+from themis_server.query.reference import OPERATIONS, Operation, render_reference
 
 EXAMPLES = [
     pytest.param(example, id=example.call) for function in {id(f): f for f in FUNCTIONS.values()}.values()
@@ -45,3 +45,10 @@ def test_every_operation_is_in_the_reference() -> None:
 def test_every_function_is_documented() -> None:
     silent = [function.name for function in FUNCTIONS.values() if not function.summary.endswith(".")]
     assert silent == []
+
+
+def test_the_reference_has_the_whole_description_of_each_function() -> None:
+    page = " ".join(render_reference().replace("\\|", "|").split())
+    texts = [text for one in FUNCTIONS.values() for text in (one.summary, *one.details, one.introduction)]
+
+    assert [text for text in texts if " ".join(text.split()) not in page] == []

@@ -63,11 +63,11 @@ class _Total:
 
     def result(self, run: Run) -> Any:
         self._flush()
-        return _warn_not_numeric(run) if self._invalid else self._finish(run, self)
+        return warn_not_numeric(run) if self._invalid else self._finish(run, self)
 
     def _flush(self) -> None:
         values, self._buffer = self._buffer, []
-        numbers, invalid = _numbers_in(values)
+        numbers, invalid = numbers_in(values)
         self.rows += len(values)
         self.numbers += len(numbers)
         self._invalid += invalid
@@ -115,18 +115,18 @@ class _Variance:
     def result(self, run: Run) -> Any:
         self._flush()
         if self._is_invalid:
-            return _warn_not_numeric(run)
+            return warn_not_numeric(run)
         variance = self._moments.variance(run, self._ddof, self._name)
         return math.sqrt(variance) if self._root and variance is not None else variance
 
     def _flush(self) -> None:
-        numbers, invalid = _numbers_in(self._buffer)
+        numbers, invalid = numbers_in(self._buffer)
         self._moments = self._moments.merged_with(Moments.of(numbers))
         self._is_invalid |= invalid > 0
         self._buffer = []
 
 
-def _numbers_in(values: list[Any]) -> tuple[list[Any], int]:
+def numbers_in(values: list[Any]) -> tuple[list[Any], int]:
     """Return the numbers, and the count of values that are neither numbers nor null."""
     if NUMBERS.issuperset(map(type, values)):
         return values, 0
@@ -135,7 +135,8 @@ def _numbers_in(values: list[Any]) -> tuple[list[Any], int]:
     return numbers, others and others - values.count(None)
 
 
-def _warn_not_numeric(run: Run) -> Any:
+def warn_not_numeric(run: Run) -> Any:
+    """Warn that a numeric aggregate has met another value; returns null."""
     return run.warn(Number.INVALID_ARITHMETIC_VALUE, "AGGREGATE: a value is neither a number nor null")
 
 

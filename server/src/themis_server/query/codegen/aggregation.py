@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from themis_server.query.aggregates import sets
+from themis_server.query.aggregates import keeps_values
 from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE
@@ -33,7 +33,7 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
     block.row_weight = ""
     initial = f"[{', '.join([*names, *totals.initial, *(['[]'] if step.into is not None else [])])}]"
     collected = [] if into is None else [into.collected]
-    if values or any(aggregate.aggregate in sets.ALL for aggregate in step.aggregates):
+    if values or any(keeps_values(aggregate.aggregate) for aggregate in step.aggregates):
         table = _TableWriter(write, state, initial, totals.layout())
         if values:
             piece = None if totals.of_row is None else [*names, *totals.of_row, *[f"[{one}]" for one in collected]]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from functools import cache
+from functools import lru_cache
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
@@ -105,7 +105,7 @@ class BatchAggregator:
         return list(zip(*rows, strict=True)) or [() for _ in self._factories]
 
 
-@cache
+@lru_cache(1024)
 def _takes_batches(name: str) -> bool:
     """Checking a protocol costs more than aggregating a few rows."""
     return isinstance(AGGREGATES[name](), BatchAggregate)

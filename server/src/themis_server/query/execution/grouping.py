@@ -17,11 +17,13 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final
 
-from themis_server.query.aggregates import AGGREGATES, sets
+from themis_server.query.aggregates import AGGREGATES, keeps_values, sets
+from themis_server.query.aggregates.percentiles import Ranked
 from themis_server.query.buffers.rows import drain, order_rows
 from themis_server.query.buffers.sorted_runs import SortedRuns
 from themis_server.query.execution.aggregation import COUNTS, BatchAggregator
 from themis_server.query.execution.distinct import DistinctCounter
+from themis_server.query.execution.percentiles import SpillingRanked
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
@@ -67,8 +69,8 @@ class GroupLayout:
         self.has_into = has_into
         self.is_packable = is_packable(direct)
         names = self._direct if aggregator is None else dict(enumerate(aggregator.names))
-        self._sets = {at: name for at, name in names.items() if name in sets.ALL}
-        """The aggregates over distinct values, by their positions among a group's accumulators."""
+        self._sets = {at: name for at, name in names.items() if keeps_values(name)}
+        """The aggregates that keep values, by their positions among a group's accumulators."""
 
     def _accumulators(self, group: Group) -> list[Any] | None:
         return group if self.aggregator is None else group[self._buffer_at + 1]
@@ -138,13 +140,15 @@ class GroupLayout:
             group[-1] += later[-1]
 
     def combine(self, group: Group, later: Group) -> None:
-        """Like `add`, for a group that is not spilled again: it may count its distinct values on disk."""
+        """Like `add`, for a group that is not spilled again: it may count or sort its values on disk."""
         self.add(group, later)
         if self._sets and (accumulators := self._accumulators(group)) is not None:
             for at, name in self._sets.items():
                 one = accumulators[at]
                 if name in sets.COUNTING and not isinstance(one, DistinctCounter) and one.size > _FEW_VALUES:
                     accumulators[at] = DistinctCounter(self._run, one.partial())
+                elif isinstance(one, Ranked) and one.size > _PIECE_VALUES:
+                    accumulators[at] = SpillingRanked(self._run, one)
 
 
 class GroupTable:

@@ -21,7 +21,10 @@ _ABSENT: Final = object()
 
 @function("LENGTH", "COUNT", examples={"LENGTH([1, 2, 3])": "3", "LENGTH({a: 1, b: 2})": "2", 'LENGTH("🥑")': "1"})
 def length(_run: Run, value: Any) -> Any:
-    """Count the elements of an array, the attributes of an object, or the characters of any other value."""
+    """Count the elements of an array, the attributes of an object, or the characters of any other value.
+
+    Elements and attributes that are null count too. Null itself and false have the length 0, and true has 1.
+    """
     kind = value.__class__
     if kind is list or kind is dict or kind is str:
         return len(value)

@@ -34,6 +34,11 @@ class Function(NamedTuple):
     collections: tuple[int, ...]
     """Arguments that may name a collection without quotes; the function is given its name."""
     summary: str
+    """The first paragraph of its description."""
+    details: tuple[str, ...]
+    """The others, in Markdown."""
+    introduction: str
+    """What holds for its whole family: the rest of its module's docstring."""
     examples: tuple[Example, ...]
     iterate: Callable[..., Iterator[Any] | None] | None = None
     """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null.
@@ -56,8 +61,8 @@ def function(
 ) -> Callable[[_FunctionT], _FunctionT]:
     """Register a Python function as an AQL function.
 
-    Its parameters after `run` are the AQL parameters: those with a default are optional, and `*rest` is variadic. The
-    first paragraph of its docstring is its summary in the manual.
+    Its parameters after `run` are the AQL parameters: those with a default are optional, and `*rest` is variadic. Its
+    docstring is its description in the manual.
 
     Args:
         names: its upper-case name and aliases.
@@ -71,19 +76,21 @@ def function(
         parameters = list(inspect.signature(call).parameters.values())[1:]
         fixed = [parameter for parameter in parameters if parameter.kind is not parameter.VAR_POSITIONAL]
         needed = [parameter for parameter in fixed if parameter.default is parameter.empty]
-        documentation = inspect.getdoc(call) or ""
-        family = (inspect.getdoc(inspect.getmodule(call)) or "").partition("\n")[0].rstrip(".")
+        summary, *details = (inspect.getdoc(call) or "").split("\n\n")
+        family, _, introduction = (inspect.getdoc(inspect.getmodule(call)) or "").partition("\n")
         entry = Function(
             names[0],
             names[1:],
-            family,
+            family.rstrip("."),
             call,
             tuple([_format_parameter(parameter) for parameter in parameters]),
             len(needed),
             len(fixed) if len(fixed) == len(parameters) else None,
             pure,
             collections,
-            " ".join(documentation.partition("\n\n")[0].split()),
+            " ".join(summary.split()),
+            tuple(details),
+            introduction.strip(),
             tuple([Example(*pair) for pair in (examples or {}).items()]),
             iterate,
         )

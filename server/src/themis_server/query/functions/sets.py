@@ -24,7 +24,7 @@ def unique(run: Run, array: Any) -> Any:
 
 @function("COUNT_DISTINCT", "COUNT_UNIQUE", examples={"COUNT_DISTINCT([1, 2, 1])": "2"})
 def count_distinct(run: Run, array: Any) -> Any:
-    """Count the distinct elements of an array."""
+    """Count the distinct elements of an array; null is one."""
     return len(set(keys_of(array))) if array.__class__ is list else warn_not_array(run, "COUNT_DISTINCT", array)
 
 

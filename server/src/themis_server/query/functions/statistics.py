@@ -17,6 +17,7 @@ from themis_server.query.values.arrays import NUMBERS, TEXTS
 from themis_server.query.values.moments import Moments
 from themis_server.query.values.numbers import exact_sum, finite
 from themis_server.query.values.order import sort_key
+from themis_server.query.values.percentiles import MEDIAN, Percentile
 
 
 @function("MIN", examples={"MIN([5, 9, null, -2])": "-2", "MIN([])": "null"})
@@ -70,45 +71,38 @@ def average(run: Run, numbers: Any) -> Any:
 
 @function("MEDIAN", examples={"MEDIAN([4, 2, 3, 1])": "2.5", "MEDIAN([1, 2, 9])": "2"})
 def median(run: Run, numbers: Any) -> Any:
-    """Return the median of an array's numbers."""
+    """Return the median of an array's numbers: the mean of the middle two for an even count, and null for none."""
     found = _numbers(run, "MEDIAN", numbers)
-    if not found:
-        return None
-    found = sorted(found)
-    middle = len(found) // 2
-    return found[middle] if len(found) % 2 else finite(run, (found[middle - 1] + found[middle]) / 2, "MEDIAN")
+    return None if found is None else _percentile(found, MEDIAN)
 
 
 @function(
     "PERCENTILE",
-    examples={"PERCENTILE([1, 2, 3, 4], 50)": "2", 'PERCENTILE([1, 2, 3, 4], 50, "interpolation")': "2.5"},
+    examples={
+        "PERCENTILE([1, 2, 3, 4], 50)": "2",
+        'PERCENTILE([1, 2, 3, 4], 25, "linear")': "1.75",
+        'PERCENTILE([1, 2, 3, 4], 25, "interpolation")': "1.25",
+    },
 )
 def percentile(run: Run, numbers: Any, percent: Any, method: Any = "rank") -> Any:
-    """Return a percentile of an array's numbers.
+    """Return a percentile, above 0 and up to 100, of an array's numbers; null for none.
 
-    The method is "rank", which returns an element of the array, or "interpolation" between two elements.
+    Of n sorted numbers and a share p, `"rank"` returns number ceil(p * n), as SQL's `percentile_disc`. `"linear"`
+    interpolates at 1 + p * (n - 1), as `percentile_cont` and NumPy, and `"interpolation"` at p * (n + 1).
     """
     found = _numbers(run, "PERCENTILE", numbers)
     if found is None:
         return None
-    if type(percent) not in NUMBERS:
-        return warn_not_number(run, "PERCENTILE", percent)
-    if not 0 < percent <= 100:
-        return warn_invalid(run, "PERCENTILE", f"the percentile must be greater than 0 and at most 100, got {percent}")
-    if method not in ("rank", "interpolation"):
-        return warn_invalid(run, "PERCENTILE", 'the method must be "rank" or "interpolation"')
-    if not found:
-        return None
-    found = sorted(found)
-    if method == "rank":
-        return found[math.ceil(percent * len(found) / 100) - 1]
-    rank = percent * (len(found) + 1) / 100
-    below = int(rank)
-    if below < 1:
-        return found[0]
-    if below >= len(found):
-        return found[-1]
-    return finite(run, found[below - 1] + (rank - below) * (found[below] - found[below - 1]), "PERCENTILE")
+    try:
+        wanted = Percentile.parse(percent, method)
+    except ValueError as error:
+        return warn_invalid(run, "PERCENTILE", str(error))
+    return _percentile(found, wanted)
+
+
+def _percentile(numbers: list[Any], wanted: Percentile) -> Any:
+    ascending = sorted(numbers)
+    return wanted.of(len(ascending), lambda start, end: ascending[start:end])
 
 
 @function("VARIANCE_POPULATION", "VARIANCE", examples={"VARIANCE_POPULATION([19, 23])": "4"})

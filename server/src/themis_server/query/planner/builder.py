@@ -6,7 +6,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.query.aggregates import AGGREGATES
+from themis_server.query.aggregates import AGGREGATES, percentiles
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.constants import BlockEvaluator, ConstantFolder
 from themis_server.query.planner.graphs import GraphSearchBuilder
@@ -67,6 +67,7 @@ from themis_server.query.tree import Filter as FilterClause
 from themis_server.query.tree import Limit as LimitClause
 from themis_server.query.tree import Sort as SortClause
 from themis_server.query.tree import Window as WindowClause
+from themis_server.query.values.percentiles import Percentile
 from themis_server.query.walk import nodes
 
 _BOUNDS: Final = ("preceding", "following")
@@ -250,10 +251,13 @@ class PlanBuilder:
 
     def _aggregate(self, assign: Assign) -> tuple[str, Variable | None]:
         call = assign.value
+        if isinstance(call, Call) and call.name == percentiles.PERCENTILE:
+            return self._percentile(call), self._resolve(call.arguments[0])  # type: ignore[return-value]
         if not isinstance(call, Call) or call.name not in AGGREGATES:
+            names = ", ".join(sorted([*AGGREGATES, percentiles.PERCENTILE]))
             raise QueryError(
                 Number.INVALID_AGGREGATE_EXPRESSION,
-                f"AGGREGATE {assign.variable} must call one of {', '.join(sorted(AGGREGATES))}",
+                f"AGGREGATE {assign.variable} must call one of {names}",
                 call.at,
             )
         if len(call.arguments) != 1 and not (call.name in ("COUNT", "LENGTH") and not call.arguments):
@@ -264,6 +268,16 @@ class PlanBuilder:
             )
         value = self._resolve(call.arguments[0]) if call.arguments else None
         return call.name, value  # type: ignore[return-value]
+
+    def _percentile(self, call: Call) -> str:
+        if len(call.arguments) not in (2, 3):
+            detail = f"PERCENTILE takes 2 or 3 arguments, not {len(call.arguments)}"
+            raise QueryError(Number.FUNCTION_ARGUMENT_NUMBER_MISMATCH, detail, call.at)
+        options = list(map(self._constant, call.arguments[1:]))
+        try:
+            return percentiles.name_of(Percentile.parse(*options))
+        except ValueError as error:
+            raise QueryError(Number.FUNCTION_ARGUMENT_TYPE_MISMATCH, f"PERCENTILE: {error}", call.at) from None
 
     def _window(self, operation: WindowClause, before: list[Step]) -> Window:
         if any(isinstance(step, Modify) for step in before):
