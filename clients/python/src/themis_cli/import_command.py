@@ -63,7 +63,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         nargs="+",
         action="extend",
         default=[],
-        help="key columns (default: _key or _id, else a UUID derived from the row)",
+        help="key columns (default: _key or _id, else a UUID derived from the file and the row)",
     )
     keys.add_argument(
         "--primary-key",

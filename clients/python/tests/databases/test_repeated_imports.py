@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import base64
+import json
 import sqlite3
 from contextlib import closing
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
+from uuid import UUID, uuid5
 
 import pytest
+from openpyxl import Workbook
 
 from clients.python.tests.databases.conftest import Copy, stored
 from themis import ThemisClient, ThemisError
 from themis_cli.files import stored_types
+from themis_cli.files.keys import KeyExtractor
 
 HEADER = "id,zip,gone,sure,size,day,at\n"
 FIRST = "1,10115,f,true,,31.01.2024,2024-03-01 10:00:00\n2,80331,f,false,1.50,30.01.2024,2024-03-01 11:00:00\n"
@@ -23,6 +27,16 @@ SECOND = "3,01067,t,maybe,large,soon,2024-03-01 12:00:00\n"
 def save(name: str, text: str) -> str:
     Path(name).write_text(text)
     return name
+
+
+def upload(db: ThemisClient, name: str, content: bytes) -> None:
+    file = db.create_import(name, len(content))
+    db.send_import_part(file.import_id, 0, base64.b64encode(content).decode())
+    file = db.start_import(file.import_id, "t")
+    while file.state in ("reading", "loading"):
+        file = db.get_import(file.import_id, max_wait_ms=5000)
+    assert file.state == "done", file
+    db.delete_import(file.import_id)
 
 
 @pytest.mark.parametrize("options", ["", "--table", "--key id", "--edge v/id v/zip"])
@@ -134,12 +148,7 @@ def half_widened(width: int) -> tuple[str, str]:
 def test_an_upload_finds_the_rows_of_the_command(width: int, copy: Copy, db: ThemisClient) -> None:
     copy(*half_widened(width), "-c", "t")
     before, content = stored(db, "t"), Path("a.csv").read_bytes()
-    upload = db.create_import("a.csv", len(content))
-    db.send_import_part(upload.import_id, 0, base64.b64encode(content).decode())
-    upload = db.start_import(upload.import_id, "t")
-    while upload.state in ("reading", "loading"):
-        upload = db.get_import(upload.import_id, max_wait_ms=5000)
-    assert upload.state == "done", upload
+    upload(db, "a.csv", content)
     assert stored(db, "t") == before
 
 
@@ -177,9 +186,52 @@ def test_only_many_widened_columns_need_a_scan_and_its_failure_stores_nothing(
         assert stored(db, name) == before
 
 
-def test_a_row_that_two_files_share_is_stored_once(copy: Copy, db: ThemisClient) -> None:
-    copy(save("a.csv", "id,zip\n1,10115\n"), save("b.csv", "id,zip\n1,10115\n2,01067\n"), "-c", "t")
-    assert sorted(row["zip"] for row in stored(db, "t").values()) == ["01067", "10115"]
+def test_equal_rows_of_two_files_are_two_documents(copy: Copy, db: ThemisClient) -> None:
+    Path("later").mkdir()
+    tea, cake = "item,price\ntea,3\ntea,3\n", "cake,4\n"
+    files = save("a.csv", tea), save("b.csv", tea), save("later/a.csv", tea + cake)
+    for command in (files[:2], files[2:], files, [save("later/b.csv", tea)]):
+        copy(*command, "-c", "t")
+    assert sorted(row["price"] for row in stored(db, "t").values()) == [3] * 6 + [4]
+
+
+def test_equal_rows_of_two_parts_of_a_file_are_two_documents(copy: Copy, db: ThemisClient) -> None:
+    book = Workbook()
+    for title in "ab":
+        sheet = book.create_sheet(title)
+        for row in (["item", "price"], ["tea", 3]):
+            sheet.append(row)
+    book.save("days.xlsx")
+    save("days.json", '{"a": [{"item": "tea", "price": 3}], "b": [{"item": "tea", "price": 3}]}')
+    for part in "aba":
+        copy("days.xlsx", "--sheet", part, "-c", "t")
+        copy("days.json", "--records", part, "-c", "t")
+    assert list(stored(db, "t").values()) == [{"item": "tea", "price": 3}] * 4
+
+
+def test_uploads_of_two_files_keep_their_equal_rows(db: ThemisClient) -> None:
+    for name, rest in ("a.csv", b""), ("a.csv", b"cake,4\n"), ("b.csv", b""), ("a.csv", b""):
+        upload(db, name, b"item,price\ntea,3\n" + rest)
+    assert sorted(row["price"] for row in stored(db, "t").values()) == [3, 3, 3, 4]
+
+
+def test_a_file_that_an_earlier_release_imported_keeps_its_keys(copy: Copy, db: ThemisClient) -> None:
+    def earlier_key(row: dict[str, object]) -> str:
+        return str(uuid5(UUID("0d6bb0c5-2d0c-5b61-8d1c-6a3d2b8f8f0e"), json.dumps(row, separators=(",", ":"))))
+
+    rows = [{"n": n, "zip": "10115"} for n in range(20)]
+    db.collection("t").put_many({earlier_key(row): row for row in rows[1:]})
+    copy(save("a.csv", "n,zip\n" + "".join(f"{n},10115\n" for n in range(20))), "-c", "t")
+    assert stored(db, "t") == {earlier_key(row): row for row in rows}
+    for _ in range(2):
+        copy(save("b.csv", "n,zip\n1,10115\n77,10115\n"), "-c", "t")
+        assert len(stored(db, "t")) == 22
+
+
+def test_a_percentage_keeps_its_digits(copy: Copy, db: ThemisClient) -> None:
+    texts = ["7", "0.000000000000000123", "33.333333333333333333333"]
+    copy(save("a.csv", "n,share\n" + "".join(f"1,{text}%\n" for text in texts)), "-c", "t", "--type", "share=fraction")
+    assert {row["share"] for row in stored(db, "t").values()} == {Decimal(text) / 100 for text in texts}
 
 
 def test_each_file_keeps_its_types_in_a_mixed_collection(copy: Copy, db: ThemisClient) -> None:
@@ -226,10 +278,10 @@ def test_an_interrupted_replacement_keeps_every_table(
     assert ages("a", "b", "c") == ["new"] * 3
 
 
-def test_long_decimals_are_numbers_under_the_keys_that_their_strings_had(copy: Copy, db: ThemisClient) -> None:
+def test_long_decimals_are_numbers_that_equal_the_strings_of_an_earlier_import(copy: Copy, db: ThemisClient) -> None:
     texts = ["3." + "3" * 33, "1" * 34, "1.234567890123456789E+30"]
-    copy(save("old.json", "\n".join(f'{{"v": "{text}"}}' for text in texts)), "-c", "old")
+    db.collection("old").put_many({KeyExtractor([], 1).extract({"v": text}): {"v": text} for text in texts})
     copy(save("new.json", "\n".join(f'{{"v": {{"$numberDecimal": "{text}"}}}}' for text in texts)), "-c", "new")
-    assert stored(db, "new") == {key: {"v": Decimal(row["v"])} for key, row in stored(db, "old").items()}
+    assert {row["v"] for row in stored(db, "new").values()} == set(map(Decimal, texts))
     copy("new.json", "-c", "old")
     assert sorted(row["v"] for row in stored(db, "old").values()) == sorted(texts)

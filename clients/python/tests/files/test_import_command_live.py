@@ -90,7 +90,7 @@ def test_an_import_fails_once_its_collection_has_been_renamed(db: ThemisClient) 
 def test_rows_without_a_key_get_one_of_their_own_equal_ones_too(run: Run, db: ThemisClient) -> None:
     text = "a,b\n1,x\n2,y\n1,x\n1,x\n"
     assert "4 stored" in run("import", "-", "-c", "rows", stdin=text).stdout
-    assert "0 stored, 4 unchanged" in run("import", "-", "-c", "rows", stdin=text.replace(",", ";")).stdout
+    assert "0 stored, 4 unchanged" in run("import", "-", "-c", "rows", stdin=text).stdout
     assert sorted(document["a"] for document in stored(db, "rows").values()) == [1, 1, 1, 2]
 
 

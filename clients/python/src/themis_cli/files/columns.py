@@ -54,7 +54,6 @@ _PADDED_FRACTION: Final = re.compile(r"\s*[0-9]+(?:,[0-9]{1,2}|\.[0-9]*[1-9]0+)\
 """Parsing such a key as a number would change it: 1.10 to 1.1, and 2025,7 to 2025.7."""
 _IDENTIFIERS: Final = frozenset(("_key", "_id", "_from", "_to"))
 _DAY_DIGITS: Final = re.compile(r"(?:19|20)[0-9]{6}")
-_FLOAT_DIGITS: Final = 17
 _NO_BREAK_SPACE: Final = "\u00a0"
 _SERIALS: Final = (20_000, 80_000)
 """Spreadsheet serial day numbers from 1954 to 2119."""
@@ -97,7 +96,6 @@ class ColumnProfile:
         classes: Each cell class, with an example.
         examples: The first few values.
         seen: Recently seen cells.
-        longest: A number with more digits than a float keeps.
         nbsp_example: A string that contains a no-break space.
     """
 
@@ -106,7 +104,6 @@ class ColumnProfile:
     classes: dict[CellClass, _Example] = field(default_factory=dict[CellClass, _Example])
     examples: list[str] = field(default_factory=list[str])
     seen: set[str] = field(default_factory=set[str])
-    longest: str = ""
     nbsp_example: str = ""
 
     def add(self, cells: Sequence[str], first_row: int) -> None:
@@ -122,9 +119,7 @@ class ColumnProfile:
             if example is None:
                 example = self.classes[cell_class] = _Example(cell.strip(), first_row + cells.index(cell))
             example.count += 1
-            if cell_class.kind == "number" and cell_class.form and len(cell) > _FLOAT_DIGITS and _is_rounded(cell):
-                self.longest = cell.strip()
-            elif cell_class.kind == "text" and not cell.isascii() and _NO_BREAK_SPACE in cell.strip():
+            if cell_class.kind == "text" and not cell.isascii() and _NO_BREAK_SPACE in cell.strip():
                 self.nbsp_example = cell.strip()
         if len(self.seen) > _SEEN_MAX:
             self.seen.clear()
@@ -146,10 +141,6 @@ class ColumnProfile:
     def first(self, *kinds: str) -> _Example:
         """Return the earliest example of any of the given kinds."""
         return min((found for looks, found in self.classes.items() if looks.kind in kinds), key=lambda found: found.row)
-
-
-def _is_rounded(text: str) -> bool:
-    return len(re.sub(r"[^0-9]|[eE].*", "", text).lstrip("0")) > _FLOAT_DIGITS
 
 
 @dataclass(frozen=True, slots=True)
@@ -342,21 +333,17 @@ def _number_column(
         return _numeric_date_ambiguity(profile, looks)
     notes = (f"the unit {unit} is dropped",) if unit else ()
     if declared == "fraction":
-        if profile.longest:
-            notes = (
-                *notes,
-                f"{profile.longest} is rounded as a fraction; --type {profile.name}=number keeps all digits",
-            )
         return _build_column(
-            profile, "number", lambda text: _parse_percentage(text, mark), conventions, has_invalid=True, notes=notes
+            profile,
+            "number",
+            lambda text: numbers.parse_percentage(text, mark),
+            conventions,
+            has_invalid=True,
+            notes=notes,
         )
     return _build_column(
         profile, "number", lambda text: numbers.parse(text, mark), conventions, has_invalid=has_invalid, notes=notes
     )
-
-
-def _parse_percentage(text: str, mark: str) -> float:
-    return round(numbers.parse(text, mark) / 100, 15)
 
 
 def _decimal_mark_ambiguity(profile: ColumnProfile, looks: dict[CellClass, _Example]) -> Ambiguity:

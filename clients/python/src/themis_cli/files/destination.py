@@ -12,8 +12,9 @@ from themis._generated.models import Collection, Model
 from themis_cli.files.constraints import Constraints
 from themis_cli.files.definition import Sidecar, infer_model
 from themis_cli.files.errors import FileError
+from themis_cli.files.identity import identity_of
 from themis_cli.files.import_options import find_column
-from themis_cli.files.keys import EdgeBuilder, KeyExtractor
+from themis_cli.files.keys import EdgeBuilder, FileIdentity, KeyExtractor, no_identity
 from themis_cli.files.loading import Batch, build_batch
 from themis_cli.files.reader import RowChunk, RowReader
 from themis_cli.files.records import TypedTableReader
@@ -25,6 +26,8 @@ from themis_cli.schema.definitions import CollectionDefinition, SchemaDefinition
 __all__ = ["Destination", "KeyColumns", "prepare_destination"]
 
 _BYTES_PER_ROW: Final = 100
+_STORED_SHARE_MIN: Final = 0.9
+"""Of the first rows of a file that was imported before. The others were rejected, or have been deleted."""
 
 
 class KeyColumns(NamedTuple):
@@ -43,9 +46,11 @@ class KeyColumns(NamedTuple):
 
     def batches(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> Iterator[Batch]:
         """Read a file once, and yield its documents with their keys. A preview has no destination."""
+        is_identified = destination is not None and not destination.has_earlier_keys
         keys = KeyExtractor(
             self.key,
             rows.count or source.size // _BYTES_PER_ROW,
+            identity_of(source, rows) if is_identified else no_identity,
             primary_key=() if destination is None else destination.primary_key,
             has_points=destination is not None and destination.model == "timeseries",
         )
@@ -66,6 +71,7 @@ class Destination(NamedTuple):
         definition: The definition of the exported collection, if it applies to a new one.
         notes: Remarks to show before rows are stored.
         is_repeatable: Whether a row that is stored again gets the same key.
+        has_earlier_keys: Whether it has the file's rows under the keys of a release before 0.8.
     """
 
     collection: Collection
@@ -75,6 +81,7 @@ class Destination(NamedTuple):
     notes: list[str]
     constraints: Constraints
     is_repeatable: bool = True
+    has_earlier_keys: bool = False
 
     @property
     def model(self) -> Model:
@@ -139,7 +146,26 @@ def prepare_destination(
     if key_columns.is_primary and key_columns.key != list(primary_key):
         found = f"with the primary key ({', '.join(primary_key)})" if primary_key else "without a primary key"
         raise FileError(f"{name} already exists {found}: import into a new collection, or without --primary-key")
-    return Destination(collection, is_new, list(primary_key), definition, notes, constraints, not lacking)
+    destination = Destination(collection, is_new, list(primary_key), definition, notes, constraints, not lacking)
+    if rows is None or is_new or key_columns.key or not _has_earlier_keys(client, destination, rows, key_columns):
+        return destination
+    notes.append(f"{name} has its rows from an import before release 0.8, so they keep their keys")
+    return destination._replace(has_earlier_keys=True)
+
+
+def _has_earlier_keys(client: ThemisClient, destination: Destination, rows: RowReader, columns: KeyColumns) -> bool:
+    """Whether the first rows without keys are stored under those that are derived from nothing but the rows."""
+
+    def first_keys(identity: FileIdentity) -> frozenset[str]:
+        chunk = next(destination.chunks(rows), RowChunk([], [], []))
+        has_points = destination.model == "timeseries"
+        keys = KeyExtractor([], len(chunk.rows), identity, primary_key=destination.primary_key, has_points=has_points)
+        return build_batch(chunk, keys, columns.edge_builder(), TimestampEncoder(rows)).keys
+
+    if not (derived := sorted(first_keys(no_identity) - first_keys(lambda: b"any file"))):
+        return False
+    found = client.batch_get(destination.model, destination.collection.name, derived)
+    return sum(found[at] is not None for at in range(len(derived))) >= _STORED_SHARE_MIN * len(derived)
 
 
 def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:

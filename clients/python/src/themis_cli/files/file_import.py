@@ -75,7 +75,7 @@ class FileImporter:
         sources = [resources.enter_context(_open_input(name)) for name in names]
         declared = cache(lambda: self.ask_server(lambda client: fetch_declared_types(client, collection)))
         jobs = [self._analyze(source, collection, declared) for source in sources]
-        tables = [job.rows for job in jobs if isinstance(job.rows, TableReader)]
+        tables = [job for job in jobs if isinstance(job.rows, TableReader)]
         if tables and declared() is not None:  # a dry run may have no server
             self.ask_server(lambda client: self._restore_types(client, collection, tables))
 
@@ -138,10 +138,10 @@ class FileImporter:
             rows = open_reader(source, reader_options, _make_resolver(options))
         return FileJob(source, rows, collection, options.model, definition)
 
-    def _restore_types(self, client: ThemisClient, collection: str, tables: Sequence[TableReader]) -> None:
+    def _restore_types(self, client: ThemisClient, collection: str, tables: Sequence[FileJob]) -> None:
         options = self._options
-        for table in tables:
-            restore_types(client, collection, table, self._key_columns(table), options.on_duplicate)
+        for job in tables:
+            restore_types(client, collection, job.source, job.rows, self._key_columns(job.rows), options.on_duplicate)
 
     def _key_columns(self, rows: RowReader) -> KeyColumns:
         options = self._options

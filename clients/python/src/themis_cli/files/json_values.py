@@ -78,6 +78,8 @@ class JsonReader:
             sample = self._sample()
         if not sample and not is_dump:
             raise NoRowsError(f"{source.name} has no records")
+        self.records_name = ".".join(self._path)
+        """The member that holds the records; empty for the whole file."""
         self.columns = preview_columns(record for record in sample if is_object(record))
         names = [column.name for column in self.columns]
         self.texts = {find_column(name, names) for name, type_ in options.types.items() if type_ == "text"}

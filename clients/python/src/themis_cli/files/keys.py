@@ -1,11 +1,14 @@
-"""Assigns keys to imported documents: from key columns, from `_key` or `_id`, or as a UUID derived from the row."""
+"""Assigns keys to imported documents: from key columns, from `_key` or `_id`, or as a UUID derived from the row.
+
+That also depends on the file, so equal rows of two files are two documents.
+"""
 
 from __future__ import annotations
 
 import struct
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from hashlib import sha1
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 from unicodedata import normalize
 from uuid import UUID
 
@@ -13,13 +16,21 @@ from themis._flows.primary_keys import join_key
 from themis_cli import exact_json
 from themis_cli.files.series import is_point
 
-__all__ = ["EdgeBuilder", "KeyExtractor", "MissingKeyError"]
+__all__ = ["EdgeBuilder", "FileIdentity", "KeyExtractor", "MissingKeyError", "no_identity"]
 
 _NAMESPACE: Final = UUID("0d6bb0c5-2d0c-5b61-8d1c-6a3d2b8f8f0e").bytes
 _VARIANT: Final = {digit: "89ab"[int(digit, 16) & 3] for digit in "0123456789abcdef"}
 _BITS_PER_ROW: Final = 32
 _BITS_MIN: Final = 1 << 23
 _encode: Final = exact_json.encode_canonically
+
+FileIdentity: TypeAlias = Callable[[], bytes]
+"""Returns what tells a file from all others. It is called only for rows without a key."""
+
+
+def no_identity() -> bytes:
+    """The identity of a preview, and of every file that a release before 0.8 has imported."""
+    return b""
 
 
 class MissingKeyError(Exception):
@@ -32,14 +43,22 @@ class KeyExtractor:
     Args:
         columns: The key columns; several are joined with colons.
         rows: The estimated number of documents.
+        identity: That of their file.
         primary_key: The collection's primary key, used for documents without a `_key`.
         has_points: Whether the collection stores points, which have no key.
     """
 
     def __init__(
-        self, columns: Sequence[str], rows: int, *, primary_key: Sequence[str] = (), has_points: bool = False
+        self,
+        columns: Sequence[str],
+        rows: int,
+        identity: FileIdentity = no_identity,
+        *,
+        primary_key: Sequence[str] = (),
+        has_points: bool = False,
     ) -> None:
         self._columns, self.primary_key, self._has_points = columns, primary_key, has_points
+        self._identity = identity
         self._seen = _DuplicateCounter(rows)
 
     def extract(self, document: dict[str, Any]) -> str:
@@ -56,7 +75,7 @@ class KeyExtractor:
         except UnicodeEncodeError:
             raise MissingKeyError("a string contains invalid Unicode (a lone surrogate)") from None
         # Normalize, so that the UUID does not depend on how accents are composed.
-        return self._uuid(row if row.isascii() else normalize("NFC", row.decode()).encode())
+        return self._uuid(self._identity() + (row if row.isascii() else normalize("NFC", row.decode()).encode()))
 
     def _explicit_key(self, document: dict[str, Any]) -> str | None:
         is_primary = sorted(self._columns) == sorted(self.primary_key)

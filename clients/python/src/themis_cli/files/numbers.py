@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import math
 import re
+from decimal import Decimal
 from typing import Final, NamedTuple
 
 from themis._codec.exact_float import parse_float
 
-__all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse"]
+__all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse", "parse_percentage"]
 
 _PLAIN: Final = re.compile(r"-?(?:0|[1-9][0-9]{0,17})")
 _POINT: Final = re.compile(r"-?(?:(?:0|[1-9][0-9]*)\.(?:[0-9]{1,2}|[0-9]{4,})|0\.[0-9]+)")
@@ -107,6 +108,14 @@ def parse(text: str, mark: str) -> int | float:
     if not found and not parts["power"]:
         return int(sign + digits)
     return _fraction(f"{sign}{digits.lstrip('0') or 0}.{fraction or 0}{parts['power']}")
+
+
+def parse_percentage(text: str, mark: str) -> float:
+    """Return a hundredth of a number, with all its digits."""
+    if not (number := Decimal(repr(parse(text, mark)))).is_finite():
+        return float(number)
+    sign, digits, exponent = number.as_tuple()
+    return parse_float(str(Decimal((sign, digits, int(exponent) - 2))))
 
 
 def format_unambiguously(number: float) -> str:

@@ -3,8 +3,6 @@
 Other files of that command may have changed a column's type, and with it the keys that are derived from the rows. So
 some rows are looked up under the keys of each possible reading, and all of them if those were deleted. A table whose
 rows are not found keeps its own types.
-
-Keys are not derived from a file's own types instead, because a row that two files share would then get two keys.
 """
 
 from __future__ import annotations
@@ -22,9 +20,11 @@ from themis_cli.files.columns import NULL_KINDS, Column
 from themis_cli.files.constraints import Constraints
 from themis_cli.files.destination import KeyColumns
 from themis_cli.files.errors import FileError
-from themis_cli.files.keys import KeyExtractor
+from themis_cli.files.identity import identity_of
+from themis_cli.files.keys import FileIdentity, KeyExtractor, no_identity
 from themis_cli.files.loading import build_batch
 from themis_cli.files.reader import RowChunk, RowReader
+from themis_cli.files.source import InputFile
 from themis_cli.files.table import TableReader
 from themis_cli.files.timestamps import TimestampEncoder
 from themis_cli.schema.errors import reason_of
@@ -63,6 +63,7 @@ class _MixedColumns(NamedTuple):
 def restore_types(
     client: ThemisClient,
     target: str,
+    source: InputFile,
     table: RowReader,
     columns: KeyColumns,
     duplicates: DuplicatePolicy,
@@ -76,27 +77,32 @@ def restore_types(
         return
     primary_key, timestamps = Constraints.fetch(client, target).primary_key, TimestampEncoder(table)
 
-    def keys_of(probe: _Probe, subsets: Sequence[Sequence[str]]) -> list[str]:
-        return derive_keys([probe[0] | {name: probe[1][name] for name in subset} for subset in subsets])
+    identities = identity_of(source, table), no_identity
 
-    def derive_keys(rows: list[_Row]) -> list[str]:
-        chunk = RowChunk(list(range(len(rows))), rows, [])
+    def readings(probe: _Probe, subsets: Sequence[Sequence[str]]) -> list[_Row]:
+        return [probe[0] | {name: probe[1][name] for name in subset} for subset in subsets]
+
+    def derive_keys(rows: list[_Row], identity: FileIdentity = no_identity) -> frozenset[str]:
+        chunk = RowChunk(list(range(len(rows))), list(map(dict, rows)), [])
         keys = KeyExtractor(
-            columns.key, len(rows), primary_key=primary_key, has_points=collection.model == "timeseries"
+            columns.key, len(rows), identity, primary_key=primary_key, has_points=collection.model == "timeseries"
         )
-        return sorted(build_batch(chunk, keys, columns.edge_builder(), timestamps).keys - {""})
+        return build_batch(chunk, keys, columns.edge_builder(), timestamps).keys - {""}
+
+    def fetch(rows: list[_Row]) -> list[_Row]:
+        return _fetch(client, collection, sorted({key for one in identities for key in derive_keys(rows, one)}))
 
     probes = list(_probes(table, others))
-    in_key = [[name for name in probe[1] if len(keys_of(probe, [(), (name,)])) > 1] for probe in probes]
+    in_key = [[name for name in probe[1] if len(derive_keys(readings(probe, [(), (name,)]))) > 1] for probe in probes]
     examples = {name: probe[1][name] for probe, names in zip(probes, in_key, strict=True) for name in names}
     mixed = cache(lambda: _find_mixed_columns(client, target, examples, table))
     votes = Counter[str]()
     for (row, changes), names in zip(probes, in_key, strict=True):
-        keys = keys_of((row, changes), _candidates(names, mixed))
+        keys = derive_keys(candidates := readings((row, changes), _candidates(names, mixed)))
         # Overwriting a row under its only key duplicates nothing, and is how a user corrects a type.
         if not keys or (duplicates in ("replace", "merge") and len(keys) == 1):
             continue
-        documents = _fetch(client, collection, keys)
+        documents = fetch(candidates)
         for name, changed in changes.items() if documents else ():
             values = [document.get(name) for document in documents]
             votes[name] += (changed in values) - (row.get(name) in values)
@@ -106,7 +112,7 @@ def restore_types(
         tries_all = mixed().unchecked or len(undecided) <= _UNSCANNED_MAX
         for subset in _subsets(sorted(undecided)) if tries_all else _stored_subsets(client, target, unknown):
             for chunk in table.chunks({name: others[name] for name in [*decided, *subset]}):
-                for document in _fetch(client, collection, derive_keys(chunk.documents)):
+                for document in fetch(chunk.documents):
                     for name in unknown.keys() & document.keys():
                         votes[name] += 1 if isinstance(document[name], type(unknown[name])) else -1
         table.notes += [

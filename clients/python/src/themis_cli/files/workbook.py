@@ -28,12 +28,14 @@ from themis_cli.files.spreadsheetml import Cell, Package, Worksheet
 from themis_cli.files.table import TableReader
 from themis_cli.formulas import escape_formula
 
-__all__ = ["CREATOR", "JSON_FORMAT", "open_workbook"]
+__all__ = ["CREATOR", "JSON_FORMAT", "SHEET", "open_workbook"]
 
 CREATOR: Final = "themis export"
 """The author of exported workbooks."""
 JSON_FORMAT: Final = "General;-General;General;@"
 """The number format that marks JSON-encoded cells in an export. It displays text unchanged."""
+SHEET: Final = "workbook, sheet "
+"""What precedes the title of the sheet in the description of its reader."""
 
 _SAMPLE_ROWS: Final = 50
 _LEADING_ZEROS: Final = re.compile(r"0{2,}")
@@ -46,7 +48,7 @@ def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityR
         with source.open() as stream:
             package = Package(stream, source.name)
             sheet = _select_sheet(package, source.name, options.sheet, resolve)
-            description, rows = f"workbook, sheet {sheet.title}", package.rows(sheet, merged)
+            description, rows = SHEET + sheet.title, package.rows(sheet, merged)
             is_exported = package.properties.get("creator") == CREATOR and not package.properties.get("lastModifiedBy")
             if is_exported and not options.overrides_types:
                 names = [str(cell.value) for cell in next(rows, list[Cell]())]

@@ -124,7 +124,7 @@ class _FileLoader:
         stage = partial(_stage, client, ask) if options.staged is True else None
         duplicates: DuplicatePolicy = or_default(options.on_duplicate, "fail")
         if stage is None:  # a staged collection is new
-            restore_types(client, name, rows, naming, duplicates)
+            restore_types(client, name, self._source, rows, naming, duplicates)
         destination = prepare_destination(client, name, rows, naming, model=model, table=table, stage=stage)
         rows.notes += destination.notes
         share = 0.0
