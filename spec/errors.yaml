@@ -681,12 +681,12 @@ errors:
   - code: metadata_conflict
     status: 409
     title: Concurrent change of the catalogue
-    meaning: Concurrent catalog changes exhausted the server's retries.
-    cause: Several clients alter the same namespace or collection at once.
+    meaning: Other changes kept overtaking this one for 20 seconds.
+    cause: Clients alter the same namespace or collection without a pause.
     remedy: Retry the request.
     retryable: "yes"
     example:
-      detail: The catalogue changed four times while the request was carried out.
+      detail: The catalog was modified concurrently; nothing was changed.
       instance: /namespaces/default
   - code: topology_conflict
     status: 409

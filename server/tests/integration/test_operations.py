@@ -90,7 +90,7 @@ NOT_PROVOKED = {
     "topology_conflict": "needs more changes at once than the server is willing to repeat",
     "outcome_unknown": "needs a disk that stands still; crash/test_faults.py has a full one",
     "schema_changed": "a node that is alone knows every schema; cluster/three_nodes/test_schemas.py has one that lags",
-    "metadata_conflict": "needs two changes at once; see test_two_changes_of_the_catalogue_at_once",
+    "metadata_conflict": "needs conflicts that last; see unit/gateway/ddl/test_catalog.py",
     "lock_timeout": "needs a transaction that stalls; unit/gateway/transactions/test_transactions.py has one",
     "data_damaged": "needs a damaged file; cluster/test_repair.py has one",
     "namespace_converting": "needs a conversion that stands still; see unit/conversion",

@@ -429,7 +429,7 @@ export const ErrorCode = {
    */
   NAMESPACE_NOT_EMPTY: "namespace_not_empty",
   /**
-   * 409: Concurrent catalog changes exhausted the server's retries.
+   * 409: Other changes kept overtaking this one for 20 seconds.
    *
    * Remedy: Retry the request.
    */

@@ -28,6 +28,7 @@ from themis_server.metadata.catalog.access import (
     UserRecord,
 )
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.redaction import redact_text
 from themis_server.security.admin_files import ADMIN
@@ -37,7 +38,6 @@ from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, P
 RESET_ADMIN: Final = "resetAdmin"
 """The operation in the audit log for `reset_admin`, which is none of the API."""
 _ID_BYTES: Final = 8
-_ATTEMPTS_MAX: Final = 8
 
 _encode: Final = msgspec.json.Encoder().encode
 
@@ -232,18 +232,16 @@ class Users:
     async def _change(self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None) -> None:
         """Commit what `plan` returns, provided that no user, grant or mode has changed since it was called."""
         catalog_sync, records = self._gateway.catalog_sync, self._records
+
+        async def attempt() -> None:
+            await catalog_sync.confirm_access()
+            ops = [*plan(), Put(MODE, _encode(mode or records.mode)), Put(CHANGED, b"{}")]
+            if mode not in (None, records.mode) and catalog_sync.catalog.by_id:
+                ops.append(Put(MODE_CHANGED, _encode(self._clock.unix_ms())))
+            await catalog_sync.catalog.commit({MODE: records.revision}, ops, NO_EXTRAS)
+
         async with self._changing:
-            for attempt in range(1, _ATTEMPTS_MAX + 1):
-                await catalog_sync.confirm_access()
-                ops = [*plan(), Put(MODE, _encode(mode or records.mode)), Put(CHANGED, b"{}")]
-                if mode not in (None, records.mode) and catalog_sync.catalog.by_id:
-                    ops.append(Put(MODE_CHANGED, _encode(self._clock.unix_ms())))
-                try:
-                    await catalog_sync.catalog.commit({MODE: records.revision}, ops, NO_EXTRAS)
-                    return
-                except ThemisServerError as error:
-                    if error.code != ErrorCode.METADATA_CONFLICT or attempt == _ATTEMPTS_MAX:
-                        raise
+            await retry_conflicts(attempt)
 
 
 def over_limit(problem: str, limit: int) -> ThemisServerError:

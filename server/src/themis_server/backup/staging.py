@@ -28,6 +28,7 @@ from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.stores.limits import batches
@@ -99,7 +100,7 @@ class Staging:
             mark = Put(prefix + _NEW, b"{}") if self._is_new_cluster(plan) else Delete(prefix + _NEW)
             if await self._store.transaction(fence, [mark]) is None:
                 raise changed_meanwhile()
-        await namespaces.create_missing(self._gateway, plan, self._clock.unix_ms())
+        await retry_conflicts(lambda: namespaces.create_missing(self._gateway, plan, self._clock.unix_ms()))
         return [
             inventory.progress(position) or await self._create(plan, prefix, position, known, fence)
             for position, known in enumerate(inventory.known)
@@ -216,10 +217,13 @@ class Staging:
                 f"drop {handle.collection.name} and restore again, or choose another backup with --backup ID"
             )
 
-    async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
-        """Start the builds unless they run; return the built fraction of each index."""
+    async def _recreate_indexes(self, number: int, definition: CollectionDefinition) -> None:
         if definition.indexes.indexes and number not in self._catalog.indexes:
             await indexes.recreate(self._catalog, self._collection(number), definition.indexes)
+
+    async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
+        """Start the builds unless they run; return the built fraction of each index."""
+        await retry_conflicts(lambda: self._recreate_indexes(number, definition))
         handle = await self._handle(number)
         built = await self._gateway.scanner.index_progress(handle)
         current = {index.number: index for index in indexes.indexes_of(self._catalog, handle.collection)}

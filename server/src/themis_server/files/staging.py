@@ -7,10 +7,9 @@ Backups skip a staging collection, and copy it whole once it is published.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -26,6 +25,7 @@ from themis_server.jobs.in_process import InProcessJobs
 from themis_server.jobs.record import Job
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, stored_ids
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.keys import COLLECTIONS, namespace_key
 from themis_server.metadata.catalog.quotas import check_collections
 from themis_server.metadata.catalog.records import CollectionOptions
@@ -33,9 +33,6 @@ from themis_server.metadata.ddl import collection_changes
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.security.rights import Principal
 
-T = TypeVar("T")
-
-_CONFLICTS_MAX: Final = 10
 _STAGED: Final = "staged"
 """In the payload of a job: the id of its staging collection; 0 until that exists."""
 
@@ -88,7 +85,7 @@ class ImportJobs(InProcessJobs):
             return (await self._catalog.create_collection(prefix, options, now_ms, staged_for=job.collection)).id
 
         async with self._creating:
-            return await _despite_conflicts(create)
+            return await retry_conflicts(create)
 
     async def ingest(self, job: Job, path: Path, key: bytes | None, principal: Principal) -> list[int]:
         """Ingest what it can of a piece; return the positions of those rows."""
@@ -103,7 +100,7 @@ class ImportJobs(InProcessJobs):
             complete = staged._replace(record=replace(staged.record, staged_for=""))
             await collection_changes.rename(self._catalog, complete, job.collection, NO_EXTRAS)
 
-        await _despite_conflicts(rename)
+        await retry_conflicts(rename)
 
     async def discard(self, job: Job) -> bool:
         """Drop the staging collection of a job, if it has one; return False if that has been published."""
@@ -133,13 +130,3 @@ class ImportJobs(InProcessJobs):
 
 def _staging_name(job: Job) -> str:
     return job.id.replace("import-", "importing_")
-
-
-async def _despite_conflicts(change: Callable[[], Awaitable[T]]) -> T:
-    for _ in range(_CONFLICTS_MAX):
-        try:
-            return await change()
-        except ThemisServerError as error:
-            if error.code != ErrorCode.METADATA_CONFLICT:
-                raise
-    return await change()

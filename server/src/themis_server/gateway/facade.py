@@ -98,6 +98,8 @@ class Gateway:
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot
+        blocks, topology = features.Feature.ID_BLOCKS, shards.routing.topology
+        catalog_sync.catalog.ids.may_take_blocks = lambda: features.is_enabled(blocks, topology.current)
         self.access = AccessControl(catalog_sync, clock)
         self.catalog_lease = lease = CatalogLease(catalog_sync, shards.write_fence, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock, self._complete_fence, lease)

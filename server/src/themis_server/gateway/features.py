@@ -23,6 +23,8 @@ class Feature(Enum):
     Features of earlier releases need no gate: see `node.membership.upgrade_gate`.
     """
 
+    ID_BLOCKS = "blocks of collection ids", "0.8"
+
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:
     """Whether a feature can be used."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AsyncExitStack
 from itertools import count
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 import msgspec
 from msgspec.structs import replace
@@ -40,6 +40,16 @@ Recorder: TypeAlias = Callable[[SchemaChange], TransactionExtras]
 """Given a change as it is about to be stored, returns the idempotency record of the response."""
 
 _encode: Final = msgspec.json.Encoder().encode
+
+
+class _Draft(NamedTuple):
+    """The transaction that stages a change, if it gets these new ids."""
+
+    plan: Plan
+    ids: range
+    change: SchemaChange
+    compares: dict[str, int]
+    operations: list[Put | Delete]
 
 
 class ChangeRecords:
@@ -93,22 +103,29 @@ class ChangeRecords:
         await self._stage(change, request._replace(label=request.label or change.record.label), recorder, is_final=True)
 
     async def _stage(self, change: SchemaChange, request: Request, recorder: Recorder, *, is_final: bool) -> None:
-        catalog, name = self._catalog, change.namespace
-        slot = catalog.namespace(name).record.slot
-        ids = count(first := (await catalog.ids.take(slot, 0)).first)
-        await catalog.confirm_all()  # every collection up to that id
-        # No await between the plan and the revisions that the transaction compares.
-        plan = self._plan(change, request, ids)
-        plan = _with_hidden_ids(plan, slot, ids) if is_final else _for_loading(plan)
-        staged = change._replace(record=replace(plan.record, started_ms=change.record.started_ms))
-        compares, operations = self._staging_operations(staged, plan, {one.id for one in change.record.collections})
+        catalog, namespace = self._catalog, self._catalog.namespace(change.namespace)
+        slot, created = namespace.record.slot, {one.id for one in change.record.collections}
+
+        def draft(first: int) -> _Draft:
+            # No await between the plan and the revisions that the transaction compares.
+            plan = self._plan(change, request, ids := count(first))
+            plan = _with_hidden_ids(plan, slot, ids) if is_final else _for_loading(plan)
+            staged = change._replace(record=replace(plan.record, started_ms=change.record.started_ms))
+            return _Draft(plan, range(first, next(ids)), staged, *self._staging_operations(staged, plan, created))
+
+        extras = TransactionExtras(await catalog.unchanged_members(namespace))
+        first = (await catalog.ids.at_counter(slot, 0)).first
+        await catalog.confirm_all()  # every member up to then
+        if needed := len((drafted := draft(first)).ids):
+            taken = await catalog.ids.take(slot, needed)
+            if taken.first != first and len((drafted := draft(taken.first)).ids) != needed:
+                raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "the namespace was modified concurrently; retry")
+            extras = TransactionExtras(taken.compares, taken.puts).joined(extras)
         async with AsyncExitStack() as admitted:
-            await self._admit(admitted, name, plan)
-            taken = await catalog.ids.take(slot, next(ids) - first)
-            if taken.first != first:
-                raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a collection was created concurrently; retry")
-            extras = recorder(staged).joined(TransactionExtras(taken.compares, taken.puts))
-            await self.commit(change, staged.record, compares, operations, extras)
+            await self._admit(admitted, namespace.name, drafted.plan)
+            compares = drafted.compares | {namespace_key(namespace.name): namespace.revision}  # it has the slot
+            extras = recorder(drafted.change).joined(extras)
+            await self.commit(change, drafted.change.record, compares, drafted.operations, extras)
 
     def _plan(self, change: SchemaChange, request: Request, ids: Iterator[int]) -> Plan:
         catalog, name, now_ms = self._catalog, change.namespace, self._clock.unix_ms()

@@ -17,6 +17,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.request.access import AccessControl
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.records import NamespaceOptions
 
 _SHOW: Final = re.compile(r"SHOW\s+DATABASES", re.IGNORECASE)
@@ -56,7 +57,8 @@ class InfluxqlHandlers:
         await self._freshness.confirm(name)
         try:
             if name not in self._freshness.catalog.namespaces:
-                await self._freshness.catalog.create_namespace(name, self._options, self._clock.unix_ms())
+                create_namespace = self._freshness.catalog.create_namespace
+                await retry_conflicts(lambda: create_namespace(name, self._options, self._clock.unix_ms()))
         except ThemisServerError as error:
             if error.code != ErrorCode.NAMESPACE_EXISTS:  # another agent was faster
                 raise

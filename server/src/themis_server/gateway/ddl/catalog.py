@@ -7,13 +7,6 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import NamedTuple, Protocol
 
 import msgspec
-from tenacity import (
-    AsyncRetrying,
-    RetryCallState,
-    retry_if_exception,
-    stop_after_attempt,
-    wait_exponential,
-)
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
@@ -22,6 +15,7 @@ from themis_server.gateway.documents.commands import digest
 from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.catalog.registry import marker_key
 from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop
@@ -29,8 +23,6 @@ from themis_server.metadata.stores.limits import batches
 from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put, Value
 
 _IDEMPOTENCY_PREFIX = "/idempotency/"
-_RETRIES_MAX = 4
-_BACKOFF_S = 0.001
 _LOST_RACE = {
     ErrorCode.NAMESPACE_EXISTS,
     ErrorCode.NAMESPACE_NOT_FOUND,
@@ -119,8 +111,19 @@ class CatalogChanges:
 
         The key does not outlive a drop of the `namespace`, if one is given.
         """
+        return await retry_conflicts(lambda: self._attempt(key, request, change, namespace))
+
+    async def _attempt(
+        self,
+        key: str | None,
+        request: bytes,
+        change: Callable[[ResponseRecorder], Awaitable[tuple[int, bytes]]],
+        namespace: str,
+    ) -> DdlResponse:
+        # A change that is refused, or finds nothing to do, makes no transaction that would detect a stale catalog.
+        await self._freshness.confirm_all()
         if key is None:
-            status, body = await self._with_retries(lambda: change(lambda response: NO_EXTRAS))
+            status, body = await change(lambda response: NO_EXTRAS)
             return DdlResponse(status, body, False)
         path = f"{_IDEMPOTENCY_PREFIX}{digest(key).hex()}"
         fingerprint = digest(request.hex()).hex()
@@ -141,7 +144,7 @@ class CatalogChanges:
             return TransactionExtras(unchanged, (Put(path, msgspec.json.encode(record)),))
 
         try:
-            status, body = await self._with_retries(lambda: change(record_response))
+            status, body = await change(record_response)
         except ThemisServerError as error:
             # A retry that overlaps the first request loses the race against it.
             known = await self._store.get(path) if error.code in _LOST_RACE else None
@@ -166,30 +169,6 @@ class CatalogChanges:
     def _created_ms(self, namespace: str) -> int:
         found = self._catalog.namespaces.get(namespace)
         return 0 if found is None else found.record.created_ms
-
-    async def _with_retries(self, change: Callable[[], Awaitable[tuple[int, bytes]]]) -> tuple[int, bytes]:
-        """Apply a change, and retry it up to four times after a conflict.
-
-        Changes of different names also conflict, on the collection id counter. Each attempt follows a read barrier:
-        a change that is refused, or finds nothing to do, makes no transaction that would detect a stale catalog.
-        """
-        await self._freshness.confirm_all()
-
-        async def attempt() -> tuple[int, bytes]:  # tenacity awaits only what is declared async
-            return await change()
-
-        async def catch_up(_: RetryCallState) -> None:
-            await self._freshness.confirm_all()  # the watch delivers the conflicting change shortly
-
-        return await AsyncRetrying(
-            retry=retry_if_exception(
-                lambda error: isinstance(error, ThemisServerError) and error.code == ErrorCode.METADATA_CONFLICT
-            ),
-            before_sleep=catch_up,
-            wait=wait_exponential(_BACKOFF_S),
-            stop=stop_after_attempt(_RETRIES_MAX + 1),
-            reraise=True,
-        )(attempt)
 
     async def forget_expired(self) -> None:
         """Delete expired idempotency records."""

@@ -17,6 +17,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.schema.generated import with_values
@@ -33,8 +34,9 @@ async def no_sequences(namespace: str, sequence: str, count: int) -> int:
 
 async def create_sequences(catalog: Catalog, namespace: str, now_ms: int) -> None:
     """Create a namespace's collection of sequences unless it exists, also where writes create no collections."""
+    prefix = UrnPrefix("document", namespace, SEQUENCES)
     try:
-        await catalog.create_collection(UrnPrefix("document", namespace, SEQUENCES), CollectionOptions(), now_ms)
+        await retry_conflicts(lambda: catalog.create_collection(prefix, CollectionOptions(), now_ms))
     except ThemisServerError as error:
         if error.code != ErrorCode.COLLECTION_EXISTS:
             raise

@@ -2,6 +2,7 @@
 
 catalog                          the copy, and the changes of namespaces and collections
 barrier                          waits until the copy has caught up
+conflicts                        repeats a change that another has overtaken
 keys, records                    the stored format
 collection, collection_ids       a collection as it is cached; the allocation of ids
 schemas, schema_calls            schemas, and where documents are validated against them

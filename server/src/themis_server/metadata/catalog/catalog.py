@@ -32,6 +32,7 @@ from themis_server.metadata.catalog import access, exclusions
 from themis_server.metadata.catalog.barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog.collection import Collection as Collection
 from themis_server.metadata.catalog.collection_ids import COUNTERS, IdAllocator
+from themis_server.metadata.catalog.conflicts import is_conflict
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, collect_keys
 from themis_server.metadata.catalog.graphs import graph_registry
 from themis_server.metadata.catalog.keys import (
@@ -435,6 +436,12 @@ class Catalog:
         """Create a collection, and its namespace if allowed. `extras` is called with the record to be stored."""
         if prefix.namespace not in self.namespaces and not self.auto_create_namespaces:
             self.namespace(prefix.namespace)
+        try:
+            return await self._create(prefix, options, now_ms, extras, staged_for)
+        except ThemisServerError as error:
+            if not is_conflict(error):
+                raise
+        # Only once, without the id counter: a further conflict may lie in `extras`, which the caller must renew.
         return await self._create(prefix, options, now_ms, extras, staged_for)
 
     async def _create(
@@ -445,21 +452,31 @@ class Catalog:
         extras: Callable[[CollectionRecord], TransactionExtras],
         staged_for: str = "",
     ) -> Collection:
+        self._check_collection_absent(prefix)
         namespace = self.namespaces.get(prefix.namespace)
         slot = self.default_slot() if namespace is None else namespace.record.slot
+        members: dict[str, int] = {}
+        if namespace is not None and namespace.record.quota is not None and not staged_for:
+            # The comparisons fail if a collection or the quota comes between.
+            members, siblings = await self.unchanged_members(namespace), f"{COLLECTIONS}{namespace.name}/"
+            await check_collections(self._store, NAMESPACES + namespace.name, siblings, prefix.collection)
         taken = self.ids.reserve(slot) if namespace is None and slot is not None else await self.ids.take(slot)
         key, parent_key = f"{COLLECTIONS}{prefix.namespace}/{prefix.collection}", NAMESPACES + prefix.namespace
         record = CollectionRecord(taken.first, prefix.model, options, now_ms, staged_for=staged_for)
-        compares = {**taken.compares, key: 0, parent_key: 0 if namespace is None else namespace.revision}
-        ops = [*taken.puts, Put(key, msgspec.json.encode(record))]
+        compares = {**taken.compares, **members, key: 0, parent_key: 0 if namespace is None else namespace.revision}
+        ops = [*taken.puts, Put(key, msgspec.json.encode(record)), Put(marker_key(prefix.namespace), b"{}")]
         if namespace is None:
             ops.append(self._put_new(prefix.namespace, NamespaceRecord(NamespaceOptions(), now_ms, slot=slot)))
-        elif namespace.record.quota is not None and not staged_for:
-            # The comparisons fail if a collection or the quota comes between.
-            siblings = f"{COLLECTIONS}{namespace.name}/"
-            await check_collections(self._store, NAMESPACES + namespace.name, siblings, prefix.collection)
         await self.commit(compares, ops, extras(record), lambda: self._check_collection_absent(prefix))
         return self.collection(prefix.namespace, prefix.collection)
+
+    async def unchanged_members(self, namespace: Namespace) -> dict[str, int]:
+        """Return comparisons that fail once a namespace gets another collection, graph or saved query."""
+        marker = await self._store.get(key := marker_key(namespace.name))
+        compares = {key: 0 if marker is None else marker.revision}
+        if not self.ids.may_take_blocks():  # for a collection, a node of release 0.7 writes only the counter
+            compares |= (await self.ids.at_counter(namespace.record.slot, 0)).compares
+        return compares
 
     def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)
@@ -506,11 +523,9 @@ class Catalog:
                 f"namespace {name!r} has {len(collections)} collections; drop them or use force=true",
             )
         compares, ops = self.drop_operations(collections)
-        # Creating a collection does not change the namespace's revision, so the id counter is compared as well.
         compares[NAMESPACES + name] = namespace.revision
-        compares |= (await self.ids.take(namespace.record.slot, 0)).compares
-        compares[marker_key(name)] = marker.revision if (marker := await self._store.get(marker_key(name))) else 0
-        await self.confirm_all()  # every collection up to that counter
+        compares |= await self.unchanged_members(namespace)
+        await self.confirm_all()  # every member up to then
         compares |= {key: one.revision for key, one in self.schema_changes.active.items() if one.namespace == name}
         if list(self.collections.get(name, {}).values()) != collections:
             raise ThemisServerError(
@@ -578,6 +593,7 @@ class Catalog:
         ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:
+            self.ids.note_conflict([*compares, *extras.compares])
             # A concurrent change won. Once it is visible here, the precheck may give a more specific error.
             await self.barrier.catch_up(compares)
             precheck()

@@ -6,18 +6,21 @@
 
 A recovery may lose the latest allocations, also those in a slot that has no counter yet. So it raises both `NEXT_ID`
 and `SKIPPED`.
+
+A change advances its counter in its own transaction, so concurrent ones conflict. After a conflict, a node takes the
+ids of that counter in blocks, and its changes do not compare the counter at all.
 """
 
 from __future__ import annotations
 
 import asyncio
 import random
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.stores.protocol import MetadataStore, Put, Value
+from themis_server.metadata.stores.protocol import FREES_SPACE, MetadataStore, Put, Value
 from themis_server.storage.placement import HASHED_IDS, SERIALS, colocated_id
 
 NEXT_ID: Final = "/catalog/next_id"
@@ -29,6 +32,8 @@ IDS_SKIPPED: Final = 1000
 """By a recovery: a collection that was created just before the loss may be unknown to all nodes, yet have data."""
 _SERIALS_LEFT_MIN: Final = 10_000
 """A slot with fewer gets no new namespace."""
+_SPARE_IDS: Final = 32
+"""How many more than it needs a node takes in a block. Those that are left at its stop are never used."""
 _ZERO: Final = Value(b"0", 0)
 
 
@@ -49,6 +54,11 @@ class IdAllocator:
         self._skipped = _ZERO
         self.slots: dict[str, int] = {}
         """The slot of each colocated namespace; always the same object."""
+        self.may_take_blocks: Callable[[], bool] = lambda: False
+        """False beside nodes of release 0.7, which notice a concurrent new collection only by its counter."""
+        self._spare: dict[str, range] = {}
+        """The rest of this node's block, for each counter that has had a conflict."""
+        self._taking = defaultdict[str, asyncio.Lock](asyncio.Lock)
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
         """Follow a change of one of the `COUNTERS`."""
@@ -62,9 +72,35 @@ class IdAllocator:
         """Forget everything, before the catalog is loaded."""
         self._counters, self._skipped = {}, _ZERO
         self.slots.clear()
+        self._spare = dict.fromkeys(self._spare, range(0))
+
+    def note_conflict(self, compared: Iterable[str]) -> None:
+        """Take blocks from the counters among the keys that a failed transaction has compared."""
+        for key in compared:
+            if key.startswith((NEXT_ID, _SLOTS)):
+                self._spare.setdefault(key, range(0))
 
     async def take(self, slot: int | None, count: int = 1) -> Allocation:
-        """Return the next ids of a slot, or hashed ones; raises quota_exceeded if there are too few."""
+        """Return unused ids of a slot, or hashed ones; raises quota_exceeded if there are too few."""
+        key = NEXT_ID if slot is None else f"{_SLOTS}{slot}"
+        if key not in self._spare or not self.may_take_blocks():
+            return await self.at_counter(slot, count)
+        async with self._taking[key]:
+            while len(spare := self._spare[key]) < count:
+                try:
+                    block = await self.at_counter(slot, count + _SPARE_IDS)
+                except ThemisServerError as error:
+                    if error.code != ErrorCode.QUOTA_EXCEEDED:
+                        raise
+                    return await self.at_counter(slot, count)
+                # A truncate needs ids on a full disk too.
+                if await self._store.transaction(block.compares, [*block.puts, FREES_SPACE]) is not None:
+                    self._spare[key] = range(block.first, block.first + count + _SPARE_IDS)
+            self._spare[key] = spare[count:]
+        return Allocation(spare.start, {}, ())
+
+    async def at_counter(self, slot: int | None, count: int) -> Allocation:
+        """Like `take`, but always the next ids of the counter."""
         if slot is not None:
             counter, skipped = await asyncio.gather(self._store.get(f"{_SLOTS}{slot}"), self._store.get(SKIPPED))
             return _in_slot(slot, count, counter or _ZERO, skipped or _ZERO)
@@ -75,7 +111,7 @@ class IdAllocator:
         return Allocation(first, {NEXT_ID: counter.revision}, (Put(NEXT_ID, b"%d" % (first + count)),))
 
     def reserve(self, slot: int) -> Allocation:
-        """Like `take`, for a slot that was just chosen: the transaction fails if someone else has chosen it too."""
+        """Like `at_counter`, for a slot that was just chosen: the transaction fails if another has chosen it too."""
         return _in_slot(slot, 1, self._counters.get(slot, _ZERO), self._skipped)
 
     def choose_slot(self, candidates: Iterable[Sequence[int]]) -> int:

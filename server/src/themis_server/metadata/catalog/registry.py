@@ -2,7 +2,7 @@
 
 /catalog/graphs/{namespace}/{name}     GraphRecord
 /catalog/queries/{namespace}/{name}    QueryRecord
-/registries/{namespace}                written with each new record, so that a concurrent drop conflicts
+/registries/{namespace}                written with each new record or collection, so that a concurrent drop conflicts
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ R = TypeVar("R")
 
 
 def marker_key(namespace: str) -> str:
-    """Return the key that changes whenever a namespace gets a record."""
+    """Return the key that changes whenever a namespace gets a record or a collection."""
     return f"/registries/{namespace}"
 
 

@@ -10,6 +10,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import DdlResponse, ResponseRecorder
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.metadata.catalog import conflicts
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import CollectionOptions, NamespaceOptions
 from themis_server.shard.consistency.read_guard import STRONG
@@ -112,7 +113,10 @@ async def test_changes_at_once_that_do_not_contradict_each_other_all_happen(node
     assert sorted(node.catalog.collections["app"]) == names
 
 
-async def test_a_change_that_is_overtaken_time_after_time_is_given_up_and_says_so(node: InProcess) -> None:
+async def test_a_change_that_is_overtaken_time_after_time_is_given_up_and_says_so(
+    node: InProcess, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(conflicts, "_RETRY_S", 0.3)
     tries = 0
 
     async def overtaken(remembered: ResponseRecorder) -> tuple[int, bytes]:
@@ -122,7 +126,7 @@ async def test_a_change_that_is_overtaken_time_after_time_is_given_up_and_says_s
 
     await refused(node.changes.once(None, b"", overtaken), ErrorCode.METADATA_CONFLICT)
 
-    assert tries == 5
+    assert tries > 1
 
 
 async def test_a_key_is_forgotten_when_its_time_has_passed(node: InProcess) -> None:

@@ -8,8 +8,8 @@ import pytest
 from server.tests.unit.inprocess import SHARDS, InProcess, colocate, prefix, refused
 from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.metadata.catalog.collection_ids import SKIPPED, skip_ids
-from themis_server.metadata.catalog.records import NamespaceOptions, NamespaceRecord
+from themis_server.metadata.catalog.collection_ids import NEXT_ID, SKIPPED, skip_ids
+from themis_server.metadata.catalog.records import CollectionOptions, NamespaceOptions, NamespaceRecord
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.shard.background.worklist import Worklist
 from themis_server.storage.placement import SERIALS, slot_of
@@ -111,3 +111,38 @@ async def test_a_barrier_does_not_wait_for_the_drop_of_what_was_created_after_it
     await node.catalog.confirm_all()
 
     assert "late" in node.catalog.namespaces
+
+
+@pytest.mark.parametrize("placement", ["hashed", "colocated"])
+async def test_after_one_conflict_concurrent_creations_meet_no_other(node, placement):
+    node.gateway.placement.default = placement
+    await node.catalog.ensure(prefix("first"), 5)
+    await asyncio.gather(*[node.catalog.ensure(prefix(name), 5) for name in "ab"])
+
+    attempts = []
+
+    def note(record):
+        attempts.append(record.id)
+        return NO_EXTRAS
+
+    created = await asyncio.gather(
+        *[node.catalog.create_collection(prefix(f"c{n}"), CollectionOptions(), 5, note) for n in range(80)]
+    )
+
+    assert len({one.id for one in created}) == len(attempts) == 80
+    counter = await node.catalog.ids.at_counter(node.catalog.namespace("app").record.slot, 0)
+    assert max(node.catalog.by_id) < counter.first
+
+
+@pytest.mark.parametrize("is_upgraded", [True, False])
+async def test_a_namespace_notices_its_new_collections_and_those_of_others_only_beside_old_nodes(node, is_upgraded):
+    node.gateway.placement.default = "hashed"
+    node.catalog.ids.may_take_blocks = lambda: is_upgraded
+    node.catalog.ids.note_conflict([NEXT_ID])
+    await node.catalog.ensure(prefix("first"), 5)
+    unchanged = await node.catalog.unchanged_members(node.catalog.namespace("app"))
+
+    await node.catalog.ensure(prefix(namespace="other"), 5)
+    assert (await node.store.transaction(unchanged, []) is not None) == is_upgraded
+    await node.catalog.ensure(prefix("second"), 5)
+    assert await node.store.transaction(unchanged, []) is None

@@ -489,7 +489,7 @@ public enum ErrorCode {
   NAMESPACE_NOT_EMPTY("namespace_not_empty", 409, "Namespace is not empty", Retryable.NO, false),
 
   /**
-   * 409: Concurrent catalog changes exhausted the server's retries.
+   * 409: Other changes kept overtaking this one for 20 seconds.
    *
    * <p>What to do: Retry the request.
    */
