@@ -29,6 +29,7 @@ or hash order. It uses no sockets, threads, real event loop or HTTP.
     invariants.py  what must hold after every step, and at the end
     trace.py       what happened, one line each
     run.py         one seed, or many on several processes
+    promotion/     jobs on one node, whose lagging standby is promoted
     mutants/       faults planted in the server, each of which a few seeds must catch
 
 After "Testing Distributed Systems w/ Deterministic Simulation" (FoundationDB) and TigerBeetle's VOPR; swarm testing

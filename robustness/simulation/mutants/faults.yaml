@@ -775,3 +775,86 @@
       new: pass
   caught_by: [the cluster becomes whole again]
   needs: [sorted_runs]
+
+- name: purge ignores the standby
+  about: The source deletes the moved rows before the standby's target has the last of them.
+  changes:
+    - function: themis_server.maintenance.moves.mover:_Mover._hand_over
+      old: yield AwaitStandby()
+      new: pass
+  caught_by: [no older write is lost]
+  promotion: BusyMove
+  seeds: 300
+
+- name: cutover ignores the standby
+  about: A promotion finds a cutover whose source has not even finished the copy.
+  changes:
+    - function: themis_server.maintenance.moves.mover:_Mover._transfer
+      old: "yield AwaitStandby()\n    yield from self._change(lambda"
+      new: yield from self._change(lambda
+  caught_by: [all work ends]
+  promotion: BusyMove
+
+- name: end of a move ignores the standby
+  about: A promotion finds a shard in a move that the topology has forgotten.
+  changes:
+    - function: themis_server.maintenance.moves.mover:_Mover._finish
+      old: yield AwaitStandby()
+      new: pass
+  caught_by: [all work ends]
+  promotion: CanceledMove
+
+- name: promotion trusts the token table
+  about: The shards and the metadata disagree about a cutover for good.
+  changes:
+    - function: themis_server.metadata.recovery.interrupted_moves:decide
+      old: "for move in topology.moves:"
+      new: "for move in ():"
+  caught_by: [all work ends, every collection is readable]
+  promotion: BusyMove
+
+- name: replacement ignores the standby
+  about: A collection is published although the standby has only a part of it.
+  changes:
+    - function: themis_server.schema_changes.steps:ChangeSteps._validate
+      old: await self._gateway.standby.barrier()
+      new: pass
+  caught_by: [a replaced collection is whole]
+  promotion: Replacement
+
+- name: restore ignores the standby
+  about: A restored collection is published although the standby has only a part of it.
+  changes:
+    - function: themis_server.backup.staging:Staging.await_standby
+      old: await self._gateway.standby.barrier()
+      new: pass
+  caught_by: [a replaced collection is whole]
+  promotion: Restore
+
+- name: drop ignores the standby
+  about: The shards delete a collection that the standby's catalog still has.
+  changes:
+    - function: themis_server.gateway.ddl.catalog:CatalogChanges._remove
+      old: "await self._shards.standby.barrier()  # or its catalog"
+      new: "pass  #"
+  caught_by: [a replaced collection is whole, every collection is readable, every collection is writable]
+  promotion: Truncate
+
+- name: record expiry ignores the standby
+  about: A promotion aborts an intent whose commit record is deleted.
+  changes:
+    - function: themis_server.gateway.transactions.recovery:TransactionRecovery.expire_once
+      old: await self._shards.standby.barrier()
+      new: pass
+  caught_by: [no older write is lost]
+  promotion: Transactions
+  seeds: 300
+
+- name: shards keep a lost catalog
+  about: After a promotion, a shard waits for catalog revisions that no longer exist.
+  changes:
+    - function: themis_server.statemachine.lost_catalog:forget_after
+      old: "if int.from_bytes(stored) > revision:"
+      new: "if False:"
+  caught_by: [every collection is writable]
+  promotion: Redefine

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future, ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -11,6 +11,7 @@ from functools import partial
 
 from robustness.simulation.mutants.planting import Mutant, planted
 from robustness.simulation.plan import MOVE_FAULTS, TRANSACTION_FAULTS, draw
+from robustness.simulation.promotion import run as promotions
 from robustness.simulation.run import Outcome, run
 
 
@@ -21,9 +22,9 @@ class Detection:
     mutant: Mutant
     seeds: int
     """How many seeds were run, the last one included."""
-    outcome: Outcome | None
+    outcome: Outcome | promotions.Outcome | None
     """The run that caught it; None if none did."""
-    unharmed: Outcome | None
+    unharmed: Outcome | promotions.Outcome | None
     """The same seed without the fault; None if nothing was caught."""
 
 
@@ -37,9 +38,11 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     moves = not {"moves", *MOVE_FAULTS}.isdisjoint(mutant.needs)
     range_reads = "range_reads" in mutant.needs
     transactions = moves or range_reads or not {"transactions", *TRANSACTION_FAULTS}.isdisjoint(mutant.needs)
-    run_seed = partial(
+    run_seed: Callable[[int], Outcome | promotions.Outcome] = partial(
         run, transactions=transactions, moves=moves, range_reads=range_reads, sorted_runs="sorted_runs" in mutant.needs
     )
+    if mutant.promotion:
+        run_seed = partial(promotions.run, workload=mutant.promotion)
     for count in range(1, mutant.seeds + 1):
         seed += 1
         while mutant.needs and not set(mutant.needs) & draw(seed).traits:

@@ -44,6 +44,8 @@ class Mutant(msgspec.Struct, frozen=True):
     """Lower seeds are skipped, as when the fault crashes a node there before an invariant can notice."""
     needs: tuple[str, ...] = ()
     """A seed is skipped unless its plan has one of these (`Plan.traits`); empty: every seed is run."""
+    promotion: str = ""
+    """If set, the seeds are those of the promotion simulator, with this workload."""
 
 
 class PlantingError(Exception):

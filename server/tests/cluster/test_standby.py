@@ -238,6 +238,31 @@ def test_a_promotion_lists_every_partial_transaction(tmp_path: Path) -> None:
 
 
 @pytest.mark.full
+def test_a_standby_that_is_down_delays_moves_and_removals_and_a_promotion_keeps_its_data(tmp_path: Path) -> None:
+    rows = {f"d{number}": {"n": number} for number in range(100)}
+    with Cluster.formed(tmp_path / "cluster", nodes=1, shards=2, settings=_EAST) as cluster:
+        east = cluster.nodes[0]
+        play("themis-admin set-primary east", east)
+        (west,) = add_site(cluster.state, "west", ["node-2"], east)
+        with ThemisClient([east.endpoint], timeout=60) as db:
+            for name in ("kept", "emptied"):
+                db.collection(name).put_many(rows)
+            cluster.kill(west)
+            db.truncate_collection("emptied")
+            db.collection("emptied").put("new", {})
+            assert cluster.admin("merge-shards", "shard_001", "shard_002", "--wait", "--timeout", "2").returncode
+            assert "standby.awaited" in Path(east.log).read_text()
+            db.collection("kept").put("meanwhile", {"n": -1})
+            cluster.start(west)
+            until(lambda: "move.cutover" in Path(east.log).read_text(), "the cutover", 90)
+        lose_site([east])
+        play(_CONFIRMED, west)
+        with ThemisClient([west.endpoint], timeout=60) as db:
+            assert sorted(db.query("FOR d IN kept RETURN d.n")) == list(range(-1, 100))
+            assert list(db.query("FOR d IN emptied RETURN d._key")) == ["new"]
+
+
+@pytest.mark.full
 def test_switches_lose_nothing_new_shards_reach_the_standby_and_a_lost_site_returns_as_one(tmp_path: Path) -> None:
     with Cluster.formed(tmp_path / "cluster", shards=4, settings=_EAST) as cluster:
         east = list(cluster.nodes)

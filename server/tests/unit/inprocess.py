@@ -34,6 +34,7 @@ from themis_server.gateway.routing.dispatcher import Dispatcher, DispatchLimits
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.gateway.routing.replica_selection import METADATA, Routing
 from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.shards.standby import NoStandby, Standby
 from themis_server.jobs.ownership import Membership
 from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection
@@ -292,10 +293,18 @@ class InProcess:
         self.catalog = Catalog(self.store, **self._auto)
         self.catalog_sync = CatalogSync(self.catalog, lambda: self.metadata.is_alone, clock)
         self.shards = Shards(self.routing, self.dispatcher, SystemClock())
-        self.changes = CatalogChanges(self.catalog_sync, self.store, self.shards, clock, retention_ms=RETENTION_MS)
+        self.shards.standby = self.standby()
         self.gateway = self.new_gateway(self._part_bytes_max, self._page_bytes_max)
+        hide = self.gateway.pending_fences.hide
+        self.changes = CatalogChanges(
+            self.catalog_sync, self.store, self.shards, clock, hide=hide, retention_ms=RETENTION_MS
+        )
         self.router, self.resolver = self.gateway.router, self.gateway.resolver
         self.entities, self.batches, self.scanner = self.gateway.entities, self.gateway.batches, self.gateway.scanner
+
+    def standby(self) -> Standby:
+        """Return the standby sites, of which there are none."""
+        return NoStandby()
 
     def new_gateway(
         self, command_bytes_max: int = 1 << 20, response_bytes_max: int = 1 << 20, atomic_bytes_max: int = 100_000

@@ -5,17 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
-from themis_server.admin.node_status import (
-    STANDBY_LAG_MAX_S,
-    STATUS,
-    NodeStatus,
-    decode_status,
-    encode_status_request,
-)
-from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.admin.node_status import STANDBY_LAG_MAX_S, NodeStatus
 from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.failure_domains import voters_by_group
-from themis_server.metadata.topology.model import Topology, TopologyView
+from themis_server.metadata.topology.model import Topology
 
 
 class StandbySite(NamedTuple):
@@ -71,14 +64,3 @@ def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iter
             yield f"the standby {site.datacenter} cannot be promoted: that needs a majority of its nodes"
         elif site.lag_s > STANDBY_LAG_MAX_S:
             yield f"the standby {site.datacenter} lags by {site.lag_s:.0f} s: a promotion would lose those writes"
-
-
-async def is_standby_behind(view: TopologyView, calls: NodeCalls, group: int) -> bool:
-    """Return whether a standby node that is current otherwise lacks a group, and no other of its site has it."""
-    for nodes in sites.standby_sites(view.current).values():
-        answers = await calls.read_each(nodes, STATUS, encode_status_request(()), decode_status)
-        lags = [status.standby for status in answers.values() if status is not None and status.standby is not None]
-        current = [lag for lag in lags if lag.seconds is not None and lag.seconds <= STANDBY_LAG_MAX_S]
-        if current and not any(group in lag.current for lag in current):
-            return True
-    return False

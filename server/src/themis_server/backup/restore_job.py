@@ -105,6 +105,8 @@ class RestoreJobs(Resumer):
         self, restore: StoredRestore, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool
     ) -> list[str]:
         """Take the last step, which cannot be paused or canceled; return all notes."""
+        if restore.state.phase != "publishing":
+            await self._staging.await_standby()
         restore = await self._states.enter(restore, "publishing")
         notes = notes + await self._staging.publish(restore.restore_id, plan, progress, overwrite=overwrite)
         restore = await self._states.end(restore, "done", notes, self._clock.unix_ms())

@@ -115,6 +115,10 @@ class Staging:
                 fractions += await self._build_indexes(one.collection, definition, notes)
         return sum(fractions) / len(fractions) if any([fraction < 1 for fraction in fractions]) else 1.0
 
+    async def await_standby(self) -> None:
+        """Wait until a standby site has the staging collections; raises not_ready."""
+        await self._gateway.standby.barrier()
+
     async def publish(self, restore_id: str, plan: Plan, progress: Sequence[Progress], *, overwrite: bool) -> list[str]:
         """Give the collections their names, and restore the rest of a plan; return notes for the operator."""
         staged = [self._collection(one.collection) for one in progress]

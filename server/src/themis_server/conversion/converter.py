@@ -85,6 +85,8 @@ class Converter:
         if namespace.record.conversion != conversion:
             return
         staged = {copy.record.replaces for copy in self._copies(namespace)}
+        if not staged:
+            await self._require_standby()
         for original in list(self._catalog.collections.get(namespace.name, {}).values()):
             if original.id not in staged:
                 await self._stage(namespace, conversion, original)
@@ -99,6 +101,13 @@ class Converter:
         entities = await copier.run(pairs, on_progress)
         self._completed[namespace.name] = copier.completed
         await self._records.store(namespace, replace(conversion, state="indexing", entities=entities))
+
+    async def _require_standby(self) -> None:
+        """Fail a conversion that would keep its namespace read-only until a standby returns."""
+        try:
+            await self._gateway.standby.barrier()
+        except ThemisServerError as error:
+            raise (conflict(error.detail) if error.code == ErrorCode.NOT_READY else error) from None
 
     async def _stage(self, namespace: Namespace, conversion: Conversion, original: Collection) -> None:
         taken, key = await self._catalog.ids.take(conversion.slot), collection_key(original)
@@ -120,6 +129,7 @@ class Converter:
         for copy in self._copies(namespace):
             if not await self._is_built(copy):
                 return
+        await self._gateway.standby.barrier()
         for _, copy in pairs:
             await self._fence(copy, namespace.revision)  # against a late write of the copier
         version = await self._versions.advance()
@@ -163,11 +173,11 @@ class Converter:
         await self._drain.wait(namespace.name, _QUERIES_S)
         if suspects := await self._suspects(namespace, conversion):
             namespace = await self._refill(namespace, conversion, suspects)
-        # Before any write: only the drop tells a node with a stale catalog that it reads an original.
-        await self._changes.remove_data(conversion.obsolete)
+        # Before any write, or a node with a stale catalog would go on to read an original.
+        removals = await self._changes.retire(conversion.obsolete)
         await self._versions.require(await self._versions.advance())
         await self._drain.wait(namespace.name)
-        await self._records.store(namespace, replace(conversion, state="done"))
+        await self._records.store(namespace, replace(conversion, state="done"), operations=removals)
         self._completed.pop(namespace.name, None)
 
     async def _count(self, collections: Iterable[Collection]) -> int:

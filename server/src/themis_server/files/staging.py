@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from msgspec.structs import replace
+from tenacity import AsyncRetrying, retry_if_exception_type
 
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -31,10 +32,12 @@ from themis_server.metadata.catalog.quotas import check_collections
 from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.metadata.ddl import collection_changes
 from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.polling import stop_after
 from themis_server.security.rights import Principal
 
 _STAGED: Final = "staged"
 """In the payload of a job: the id of its staging collection; 0 until that exists."""
+_STANDBY_WAIT_S: Final = 120.0
 
 
 class ImportJobs(InProcessJobs):
@@ -100,7 +103,13 @@ class ImportJobs(InProcessJobs):
             complete = staged._replace(record=replace(staged.record, staged_for=""))
             await collection_changes.rename(self._catalog, complete, job.collection, NO_EXTRAS)
 
+        await self._await_standby()
         await retry_conflicts(rename)
+
+    async def _await_standby(self) -> None:
+        """Wait for a while, since an error discards the import."""
+        retry = retry_if_exception_type(ThemisServerError)
+        await AsyncRetrying(retry=retry, stop=stop_after(_STANDBY_WAIT_S), reraise=True)(self._gateway.standby.barrier)
 
     async def discard(self, job: Job) -> bool:
         """Drop the staging collection of a job, if it has one; return False if that has been published."""

@@ -95,6 +95,7 @@ class Gateway:
         self.before_bulk_load: Callable[[int], Awaitable[None]] = lambda _: asyncio.sleep(0)
         """Lets the cluster split its shards for about so many bytes that can be spread over them."""
         self.routing = shards.routing
+        self.standby = shards.standby
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot

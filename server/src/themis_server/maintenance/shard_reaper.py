@@ -66,6 +66,7 @@ class ShardReaper:
             try:
                 if shard.retired and not await self._has_events(shard):
                     await self._shards.await_intents()  # some may need its transaction records
+                    await self._shards.standby.barrier()
                     await self._changes.change(partial(shard_changes.delete, retired=shard))
                     _log.info("shard.deleted", shard=shard.shard_id)
             except ThemisServerError as error:

@@ -346,8 +346,18 @@ class Node:
         )
         self._status = self._reporter.status_service(self._view, clock, self._etcd)
         self.site = SiteComponents(
-            stores, self._replication, self._view, self._catalog, self._metadata_group, self._node_calls, clock, metrics
+            stores,
+            self._replication,
+            self._view,
+            self._catalog,
+            self._metadata_group,
+            self._store,
+            self._replicas,
+            self._node_calls,
+            clock,
+            metrics,
         )
+        self._shards.standby = self.site.standby
         self._status.standby, self._status.refusal = self.site.meter.lag, self.site.guard.refusal
         self._replication.serve_replicas()
         self._replication.topology = lambda: self._view.current

@@ -84,6 +84,8 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
         last_version=replica.machine.state.last_version,
         configurations=tuple(configurations),
         unusable=replica.last_logged - last_index,
+        ranges_epoch=replica.machine.ownership.epoch,
+        revision=meta.read_revision(overlay) if group == meta.GROUP else 0,
     )
     return copy, overlay
 

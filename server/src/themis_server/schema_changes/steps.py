@@ -10,6 +10,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
+from themis_server.errors import not_ready
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.shards.index_progress import SearchStatus
@@ -100,6 +101,10 @@ class ChangeSteps:
 
     async def _validate(self, change: SchemaChange, execution: Execution) -> None:
         record = change.record
+        if self._gateway.unique.is_recovering:  # the recovery fails it, since it may have lost documents
+            raise not_ready("the cluster is recovering from a quorum loss")
+        if any([one.is_loaded for one in record.collections]):
+            await self._gateway.standby.barrier()
         writable = set(record.ids.values()) - {one.id for one in record.collections if one.staging_name}
         await self._service.fence_all(sorted(writable), change.revision)
         violations = await Validation(self._gateway, change, _Checkpoints(execution).pause).run()

@@ -44,7 +44,13 @@ def _retain(node: InProcess, schedule: BackupSchedule | None, wait_s: float = 0,
     node.gateway.pending_fences.notify_nodes = broadcast.await_nodes
     node.handlers = {**node.handlers, **broadcast.handlers()}
     node.changes = CatalogChanges(
-        node.catalog_sync, node.store, node.shards, node.clock, retention_ms=RETENTION_MS, drops=drops
+        node.catalog_sync,
+        node.store,
+        node.shards,
+        node.clock,
+        hide=node.gateway.pending_fences.hide,
+        retention_ms=RETENTION_MS,
+        drops=drops,
     )
     return drops
 

@@ -116,11 +116,20 @@ class World(inprocess.InProcess):
 def simulate(scenario, body):
     """Begin a scenario's work without a record, as release 0.5 does, and return the result of `body(world)`."""
 
+    async def main(world):
+        await scenario.begin(world)
+        world.entries = 0
+        world.run_loops()
+        return await body(world)
+
+    return in_simulated_time(scenario, World, main)
+
+
+def in_simulated_time(scenario, make_world, body):
+    """Start the world that `make_world(scenario, clock)` returns, and return the result of `body(world)`."""
+
     async def main():
-        async with asyncio.timeout(600), World(scenario, clock) as world:
-            await scenario.begin(world)
-            world.entries = 0
-            world.run_loops()
+        async with asyncio.timeout(600), make_world(scenario, clock) as world:
             return await body(world)
 
     clock = ManualClock()

@@ -14,7 +14,7 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import digest
 from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.shards.operations import Shards
-from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, TransactionExtras
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, TransactionExtras, begin_removal
 from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.catalog.registry import marker_key
@@ -80,7 +80,7 @@ class DropRetention(Protocol):
 
 
 class CatalogChanges:
-    """Applies catalog changes."""
+    """Applies catalog changes. `hide` stops stale nodes from using dropped ids whose data stays for now."""
 
     def __init__(
         self,
@@ -89,6 +89,7 @@ class CatalogChanges:
         shards: Shards,
         clock: Clock,
         *,
+        hide: Callable[[Sequence[int]], Awaitable[None]],
         retention_ms: int,
         drops: DropRetention | None = None,
     ) -> None:
@@ -99,6 +100,7 @@ class CatalogChanges:
         self._clock = clock
         self._retention_ms = retention_ms
         self._drops = drops
+        self._hide = hide
 
     async def once(
         self,
@@ -207,7 +209,7 @@ class CatalogChanges:
         return self._drops is not None and await self._drops.is_scheduled()
 
     async def finish_drops(self) -> None:
-        """Finish drops that a crash or an unavailable shard interrupted, or that have waited for a backup."""
+        """Finish drops that were interrupted, or that have waited for a backup or a standby."""
         ids = await self._catalog.unfinished_drops()
         # Read second: a drop between the two reads must not look as if nothing retained it.
         retained = await self._drops.retained_ids() if ids and self._drops is not None else set()
@@ -218,17 +220,27 @@ class CatalogChanges:
         # The names are already gone, so the drop has succeeded whatever a shard reports. The tombstone stays in the
         # metadata until finish_drops has removed the data.
         with contextlib.suppress(ThemisServerError):
-            await self._remove(ids)
+            await (self._hide(ids) if ids and self._shards.standby.exists else self._remove(ids))
 
-    async def remove_data(self, ids: Sequence[int]) -> None:
-        """Remove the data of collection ids that nothing refers to; raises unless every shard has confirmed it."""
-        if ids:
-            await self._shards.drop_collections(ids)
+    async def retire(self, ids: Sequence[int]) -> list[Put]:
+        """Make collection ids that nothing refers to unusable; raises unless every shard has confirmed it.
+
+        Returns the puts that have `finish_drops` remove their data, if that has to wait for a standby.
+        """
+        if not ids:
+            return []
+        if self._shards.standby.exists:
+            await self._hide(ids)
+            return list(map(begin_removal, ids))
+        await self._shards.drop_collections(ids)
+        return []
 
     async def _remove(self, ids: Sequence[int]) -> None:
         if not ids:
             return
+        await self._shards.standby.barrier()  # or its catalog could still have the collections
         await self._shards.drop_collections(ids)
+        await self._shards.standby.barrier()  # or its shards could keep the data for good
         await self._catalog.end_drop(ids)
 
 

@@ -48,6 +48,13 @@ class PendingFences:
             change = "truncate" if pending.replaced else "rename"
             raise not_ready(f"the {change} of collection {collection.name!r} is unfinished ({error.detail}); retry")
 
+    async def hide(self, ids: Sequence[int]) -> None:
+        """Stop stale nodes from using ids that the catalog has dropped, but whose data stays; raises for a shard."""
+        try:
+            await self._fence(ids, self._catalog.changed_at)
+        finally:
+            await self._lease.revoke_others(self.notify_nodes)
+
     async def _run(self, first: Collection) -> ThemisServerError | None:
         siblings = self._catalog.collections.get(first.namespace, {}).values()
         together = [one for one in siblings if one.revision == first.revision and one.record.pending_fence is not None]
@@ -70,10 +77,12 @@ class PendingFences:
             # A stale node that deletes a parent would look for its children under the old id.
             fenced |= {fence.replaced[0], *catalog.foreign_keys.parents_of(number)} if fence.replaced else {number}
         await self._fence(sorted(fenced), revision)
-        if any([fence.is_retained for fence in pending.values()]):
+        dropped = [number for fence in pending.values() if not fence.is_retained for number in fence.replaced]
+        awaits_standby = bool(dropped) and self._shards.standby.exists  # the catalog cleanup removes them afterwards
+        if awaits_standby or any([fence.is_retained for fence in pending.values()]):
             # The shards still serve the old id, so no node may be left that reads by it.
             await self._lease.revoke_others(self.notify_nodes)
-        if dropped := [number for fence in pending.values() if not fence.is_retained for number in fence.replaced]:
+        if dropped and not awaits_standby:
             await self._shards.drop_collections(dropped, owners_only=True)  # the drop stops stale reads
             if slot_of(collections[0].id) is None:  # otherwise the catalog cleanup tells the remaining shards
                 await catalog.end_drop(dropped)

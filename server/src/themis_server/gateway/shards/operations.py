@@ -33,6 +33,7 @@ from themis_server.gateway.shards.job_results import (
     served_by,
     write_result,
 )
+from themis_server.gateway.shards.standby import NoStandby, Standby
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.shard.consistency.read_guard import (
     ROLES,
@@ -126,6 +127,7 @@ class Shards:
         self._now_s = clock.monotonic_s
         self._replicas = routing.replicas
         self.coalescer = Coalescer[Entity](clock)
+        self.standby: Standby = NoStandby()
 
     def leads(self, shard_id: str) -> bool:
         """Whether this node believes that it leads a shard."""

@@ -93,7 +93,7 @@ class TransactionRecovery:
         every intent that exists now is resolved, nothing will ask for their records again.
 
         Raises:
-            ThemisServerError: some shard cannot be reached, or still has those intents.
+            ThemisServerError: some shard cannot be reached, or it or a standby site still has those intents.
         """
         commands = {
             replica.group: ExpireTransactions(load_horizon(replica.engine, replica.group).expired_us)
@@ -103,6 +103,7 @@ class TransactionRecovery:
         if not commands:
             return
         await self._shards.await_intents()
+        await self._shards.standby.barrier()  # there too, or a promotion would abort a part of a committed transaction
         for reply in (await self._driver.send(commands)).values():
             if isinstance(reply, ThemisServerError):
                 raise reply

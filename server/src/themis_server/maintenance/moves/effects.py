@@ -48,6 +48,10 @@ class AwaitSeal(NamedTuple):
     """Wait briefly for the source to drain its locks."""
 
 
+class AwaitStandby(NamedTuple):
+    """Wait until a standby site has all that has happened so far, however long. No write may be waiting."""
+
+
 class Rest(NamedTuple):
     """Pause after some work. The result is the `StepSize` of the next step."""
 
@@ -102,7 +106,17 @@ class Salvage(NamedTuple):
 
 
 Effect: TypeAlias = (
-    Send | StartSend | AwaitSend | ChangeTopology | ReadSource | ProduceRun | Ingest | AwaitSeal | Rest | Salvage
+    Send
+    | StartSend
+    | AwaitSend
+    | ChangeTopology
+    | ReadSource
+    | ProduceRun
+    | Ingest
+    | AwaitSeal
+    | AwaitStandby
+    | Rest
+    | Salvage
 )
 Steps: TypeAlias = Generator[Effect, Any, T]
 

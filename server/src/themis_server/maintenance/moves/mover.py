@@ -3,6 +3,9 @@
     copy -> catch up -> verify -> catch up -> seal -> catch up -> compare -> COMMIT -> release -> adopt -> purge
                                               '------------- writes to the range wait -------------'
 
+A standby site is awaited before the copy, the seal, the purge and the end, but never while writes wait. A promotion
+thus finds the move in the topology if a shard takes part in it, and every row in the source or the target.
+
 All progress is in the two shards and the topology. So `advance` may be stopped at any effect and started again on any
 replica of the source, and two movers may even run at once. The reasons are in docs/internals/moves.md.
 """
@@ -21,6 +24,7 @@ from themis_server.maintenance.moves import tasks
 from themis_server.maintenance.moves.effects import (
     AwaitSeal,
     AwaitSend,
+    AwaitStandby,
     ChangeTopology,
     Ingest,
     Interrupted,
@@ -128,6 +132,8 @@ class _Mover:
             return
         if move.pace.paused:
             return
+        if found.id < move.id:
+            yield AwaitStandby()
         self._size = yield Rest()
         self._target = yield from self._begin(move.target, is_source=False)
         source = yield from self._begin(move.source, is_source=True)
@@ -140,6 +146,7 @@ class _Mover:
         yield from self._catch_up()
         if not (yield from self._view()).record.is_verified:
             yield from self._verify()
+        yield AwaitStandby()
         yield from self._change(lambda topology: topology)  # never seal while the metadata is unavailable
         if self._move.state == "copying":
             yield from self._catch_up()
@@ -375,8 +382,12 @@ class _Mover:
         release = ReleaseRanges(move.id, move.committed_at, move.target)
         source = (yield from self._send(move.source, release, is_urgent=True)).record
         if source.id == move.id:
+            if source.phase in (Phase.EXPORTING, Phase.DRAINING):  # a promotion has kept the cutover, but not the seal
+                yield from self._send(move.source, Seal(move.id, source.attempt + 1), is_urgent=True)
+                yield AwaitSeal()
+                source = (yield from self._send(move.source, release, is_urgent=True)).record
             if not source.released_version:
-                raise Interrupted(f"{shard_id(move.source)} has lost the state of the committed move")
+                raise Interrupted(f"{shard_id(move.source)} cannot release the ranges of the committed move")
             if self._target.record.id != move.id:  # a resumed move, as after every recovery from quorum loss
                 yield from self._complete_copy(source)
             adopt = AdoptRanges(move.id, move.committed_at, move.source, source.released_version)
@@ -384,6 +395,7 @@ class _Mover:
             if target.id < move.id:
                 yield Salvage()  # a recovery has emptied the target
                 yield from self._send(move.target, AbortMove(move.id))  # it then knows the move
+        yield AwaitStandby()
         yield from self._finish(move.source, source)
 
     def _complete_copy(self, released: MoveRecord) -> Steps[None]:
@@ -439,6 +451,7 @@ class _Mover:
                 continue
             limit = self._purge_limit(reader, group, record.cursor or b"")
             record = (yield from self._send(group, PurgeRows(move_id, limit))).record
+        yield AwaitStandby()
         yield ChangeTopology(partial(moves.end, move_id=move_id))
 
     def _purge_run(self, reader: ReadView, record: MoveRecord) -> Steps[bytes | None]:

@@ -16,6 +16,7 @@ from themis_server.maintenance.moves import mover
 from themis_server.maintenance.moves.effects import (
     AwaitSeal,
     AwaitSend,
+    AwaitStandby,
     ChangeTopology,
     Effect,
     Ingest,
@@ -97,8 +98,6 @@ class MoveService:
         """Called with the time for which each attempt at a cutover held back writes."""
         self.salvage: Callable[[Move, ReadView], Awaitable[None]] | None = None
         """See `salvage`. Without it, a move whose target has lost its copy does not end."""
-        self.is_standby_behind: Callable[[int], Awaitable[bool]] | None = None
-        """Tells whether a standby site lacks a group. Keys must not move there yet, or a promotion would lack them."""
 
     async def run(self) -> None:
         """Drive moves until canceled."""
@@ -215,11 +214,24 @@ class _Run:
             case AwaitSeal():
                 drain_s = min(_DRAIN_S * self._move.attempt, _DRAIN_MAX_S)
                 return await self._source.await_phase_change(Phase.DRAINING, drain_s)
+            case AwaitStandby():
+                await self._await_standby()
+                return None
             case Rest():
                 return await self._rest(effect)
             case Salvage():
                 await self._salvage()
                 return None
+
+    async def _await_standby(self) -> None:
+        self._release_view()
+        while True:
+            try:
+                return await self._service.shards.standby.barrier()
+            except ThemisServerError as error:
+                _warnings.warning("move.delayed", move=self._move.id, source=self._source.shard_id, why=error.detail)
+            await asyncio.sleep(_POLL_S)
+            self._current_pace(Rest())
 
     async def _salvage(self) -> None:
         loss = f"{shard_id(self._move.target)} has lost its copy"
@@ -234,8 +246,6 @@ class _Run:
     async def _send(self, effect: Send) -> MoveResult | None:
         service, (group, command, is_urgent) = self._service, effect
         if isinstance(command, Seal):
-            if service.is_standby_behind is not None and await service.is_standby_behind(self._move.target):
-                raise Interrupted(f"the standby site has not caught up with {shard_id(self._move.target)} yet")
             self._sealed_s = service.now_s()
         try:
             result = await service.shards.move(group, command, _URGENT_TIMEOUT_S if is_urgent else math.inf)

@@ -20,6 +20,7 @@ from typing import Final, Literal, TypeAlias, TypeVar
 import msgspec
 from msgspec.structs import replace
 
+from themis_server.metadata.recovery import interrupted_moves
 from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.model import ReplicaPlacement, Shard, Topology
 from themis_server.statemachine.meta import GROUP
@@ -69,6 +70,8 @@ class ReplicaState(msgspec.Struct, frozen=True, omit_defaults=True):
         last_version: The greatest version at the end of its log.
         configurations: The membership as of `applied`, and after each later membership change in the log.
         unusable: How many entries follow `last_index`, but do not count because the first lacks its sorted run.
+        ranges_epoch: Of a shard: the epoch at which its hash ranges last changed; 0 in a survey of release 0.7.
+        revision: Of the metadata: its revision at the end of its log.
     """
 
     group: int
@@ -80,6 +83,8 @@ class ReplicaState(msgspec.Struct, frozen=True, omit_defaults=True):
     last_version: int
     configurations: tuple[Configuration, ...]
     unusable: int = 0
+    ranges_epoch: int = 0
+    revision: int = 0
 
 
 class Survey(msgspec.Struct, frozen=True, kw_only=True):
@@ -154,6 +159,8 @@ class Plan(msgspec.Struct, frozen=True, kw_only=True):
     survivors: tuple[Survivor, ...]
     groups: tuple[GroupPlan, ...]
     topology: Topology | None
+    promoted_revision: int = 0
+    """If a standby site takes over: the last revision of the metadata that it has."""
 
     def check(self) -> None:
         """Raise `RecoveryRefused` if the plan does not match its digest."""
@@ -215,7 +222,7 @@ def make_plan(
         base = max((survey.topology for survey in surveys), key=lambda topology: topology.epoch)
     lost = _without_successors(base, surveys, lost, metadata_lost=metadata_lost)
     _check_members(base, surveys, lost, metadata_lost=metadata_lost)
-    if metadata_lost and sites.is_primary_lost(base, lost):
+    if is_promotion := metadata_lost and sites.is_primary_lost(base, lost):
         base = sites.with_primary(base, primary or _largest_standby_site(base, lost))
 
     planner = _Planner(base, surveys)
@@ -226,6 +233,10 @@ def make_plan(
             shard.shard_id, _SurvivingReplicas(shard.group, surveys), accept_empty=shard.shard_id in accept_empty
         )
     planner.check(accept_empty)
+    topology = _recovered_topology(base, surveys, lost, planner.groups) if metadata_lost else None
+    if topology is not None and is_promotion:
+        epochs = {group: copy.ranges_epoch for group, copy in planner.used.items() if copy.ranges_epoch}
+        topology = interrupted_moves.decide(topology, epochs)
     plan = Plan(
         cluster=base.cluster,
         lost=tuple(sorted(lost)),
@@ -234,7 +245,8 @@ def make_plan(
             for survey in sorted(surveys, key=lambda survey: survey.node_id)
         ),
         groups=tuple(planner.groups),
-        topology=_recovered_topology(base, surveys, lost, planner.groups) if metadata_lost else None,
+        topology=topology,
+        promoted_revision=planner.used[GROUP].revision if is_promotion else 0,
     )
     return sealed(plan)
 
@@ -283,6 +295,8 @@ class _Planner:
 
     def __init__(self, base: Topology, surveys: Sequence[Survey]) -> None:
         self.groups: list[GroupPlan] = []
+        self.used: dict[int, ReplicaState] = {}
+        """The copy that each rebuilt group continues from."""
         self._base = base
         self._surveys = surveys
         self._names = {node.raft_id: node.node_id for survey in surveys for node in survey.topology.nodes}
@@ -322,6 +336,7 @@ class _Planner:
             ),
         )
         self._chosen[survey.node_id] += 1
+        self.used[replicas.group] = copy
         missing = f"writes that {' and '.join(gone)} acknowledged without {survey.node_id}"
         if survey.node_id not in {replica.node_id for replica in desired}:
             missing += ", whose copy may be stale because it was being removed"

@@ -65,6 +65,16 @@ def is_known_unpromoted(site: Collection[Node], unpromoted: Container[str]) -> b
     return not may_promote(site, {node.node_id for node in site if node.node_id not in unpromoted})
 
 
+def taking_part(site: Collection[Node], answering: Container[str]) -> set[str]:
+    """Return the nodes that count for a promotion. Only a machine's first process knows the barriers it passed."""
+    return {node.node_id for node in site if node.node_id in answering and machine_of(node.node_id) in answering}
+
+
+def meets_every_promotion(site: Collection[Node], machines: Container[str]) -> bool:
+    """Return whether a site cannot be promoted without one of some machines."""
+    return is_known_unpromoted(site, {node.node_id for node in site if machine_of(node.node_id) in machines})
+
+
 def _refusal(topology: Topology, datacenter: str, down: Container[str]) -> str:
     if not topology.metadata:
         return "a standby site needs the embedded metadata store: the metadata in etcd would be lost with its site"

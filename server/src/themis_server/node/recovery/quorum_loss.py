@@ -36,7 +36,7 @@ from themis_server.replication.offline import LogClosure
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.recover import recover
 from themis_server.security.private_files import sync_directory
-from themis_server.statemachine import meta, version
+from themis_server.statemachine import lost_catalog, meta, version
 from themis_server.statemachine.command import (
     LeaseEnd,
     MetadataOp,
@@ -234,6 +234,10 @@ def _apply(opened: OpenDirectory, plan: Plan, local_groups: list[GroupPlan]) -> 
         if group.node == opened.identity.node_id and group.action == "rebuilt":
             closing = partial(_closing_entry, group=group.group, topology=plan.topology)
             offline.end_state(log, state, ending, me, closing)
+            if plan.promoted_revision and group.group != meta.GROUP:
+                forgotten = Overlay(state)
+                lost_catalog.forget_after(plan.promoted_revision, group.group, forgotten)
+                state.write(forgotten)
             offline.end_log(ended, ending, me)
             continue
         if group.group in local:

@@ -26,9 +26,10 @@ from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.model import Node, TopologyView, group_name
 from themis_server.node.standby import primary_guard, promotion_report
+from themis_server.node.standby.barrier import BarrierFollower
 from themis_server.node.standby.lag import StandbyLagMeter
 from themis_server.node.standby.primary_guard import PrimaryGuard
-from themis_server.node.standby.promotion_restart import OUTCOME, Outcome, Promotion, load_outcome
+from themis_server.node.standby.promotion_restart import OUTCOME, Outcome, Promotion, data_groups, load_outcome
 from themis_server.peer import Handler, Identity
 from themis_server.security.private_files import write_private
 from themis_server.statemachine import meta, version
@@ -49,6 +50,8 @@ class _Position(msgspec.Struct, frozen=True):
     """The last version of each group that it has a copy of."""
     reached: tuple[str, ...]
     """The nodes of the primary site that answer it."""
+    barrier: int = 0
+    """The last standby barrier that it has passed."""
 
 
 @dataclass
@@ -64,6 +67,7 @@ class Promoter:
     clock: Clock
     guard: PrimaryGuard
     meter: StandbyLagMeter
+    barriers: BarrierFollower
     restart: Callable[[], None]
     _answered: str = field(default="", init=False)
 
@@ -109,11 +113,9 @@ class Promoter:
                 raise RecoveryRefused(f"{self.node_id} is not a standby node: {me.datacenter} is the primary already")
             raise RecoveryRefused(f"{self.node_id} is not a standby node; `themis-admin status` lists them")
         followers = await self._check(me)
-        now_ms = self.clock.unix_ms()
-        complete_ms = {group: now_ms - round(age_s * 1000) for group, age_s in self.meter.ages_s().items()}
+        complete_ms = self.meter.complete_ms()
         if request.action == "preview":
-            lag = self.meter.lag()
-            since_ms = None if lag is None or lag.seconds is None else now_ms - round(lag.seconds * 1000)
+            since_ms = min([complete_ms.get(group, 0) for group in data_groups(self.view.current)]) or None
             return Answer(request.id, "possible", promotion_report.preview(self.view.current, me, followers, since_ms))
         await self._begin(Promotion(secrets.token_hex(8), me), followers, complete_ms)
         return Answer(request.id, "started", f"The nodes of {me.datacenter} restart to take over.\n")
@@ -140,19 +142,26 @@ class Promoter:
             for node in (me, *others)
             if node.is_standby and node.node_id in positions and positions[node.node_id].versions.keys() >= {*needed}
         }
-        best = min(candidates, key=candidates.__getitem__, default=None)
-        if best is None:
+        if not candidates:
             missing = ", ".join(group_name(group) for group in needed if group not in mine.versions)
             raise RecoveryRefused(
                 f"the standby is incomplete: {me.node_id} has no copy of {missing}, and no other node has all shards. "
                 "Restore a backup, or keep what there is with `themis-server recover survey`, `plan` and `apply`"
             )
+        # The primary has deleted or published data that only the nodes past its last barrier are sure to have.
+        barrier = max(position.barrier for position in positions.values())
+        candidates = {name: behind_ms for name, behind_ms in candidates.items() if positions[name].barrier == barrier}
+        if (best := min(candidates, key=candidates.__getitem__, default=None)) is None:
+            raise RecoveryRefused(
+                "the node with the latest changes lacks a shard: use `themis-server recover survey`, `plan` and `apply`"
+            )
         if me.node_id not in candidates or candidates[me.node_id] > candidates[best] + _BEHIND_MAX_MS:
             raise RecoveryRefused(f"{best} has writes that {me.node_id} lacks: run the command there")
         return [node for node in others if node.node_id in positions]
 
-    def _require_majority(self, me: Node, taking_part: Mapping[str, object]) -> None:
+    def _require_majority(self, me: Node, answering: Mapping[str, object]) -> None:
         site = sites.standby_sites(self.view.current).get(me.datacenter, [me])
+        taking_part = sites.taking_part(site, answering)
         if not sites.may_promote(site, taking_part):
             absent = ", ".join(node.node_id for node in site if node.node_id not in taking_part)
             raise RecoveryRefused(
@@ -179,7 +188,8 @@ class Promoter:
         primary = [node for node in topology.nodes if node.datacenter == topology.primary]
         answers = await self.calls.read_each(primary, primary_guard.METHOD, b"", bytes)
         versions = {view.group: view.version for view in list(self.meter.views().values()) if view.applied}
-        return _Position(versions, tuple(name for name, answer in answers.items() if answer is not None))
+        reached = tuple(name for name, answer in answers.items() if answer is not None)
+        return _Position(versions, reached, self.barriers.passed)
 
     async def _handle_position(self, _: Identity, __: bytes) -> bytes:
         return msgspec.msgpack.encode(await self._position())

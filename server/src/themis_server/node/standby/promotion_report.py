@@ -20,7 +20,7 @@ def preview(topology: Topology, source: Node, followers: Iterable[Node], complet
     return _text(
         f"{source.datacenter} would become the primary, with the data of {source.node_id}.",
         f"Permanently removed from the cluster: {', '.join(lost)}.",
-        f"{source.node_id} has not reached the primary since it started, and cannot tell yet what may be lost."
+        f"{source.node_id} has never had all shards at once, and cannot tell yet what may be lost."
         if complete_ms is None
         else f"Writes acknowledged after {_time(complete_ms)} may be lost.",
     )
@@ -41,9 +41,15 @@ def result(plan: Plan, losses: Losses, catalog: Catalog) -> str:
             "The shards may end too far apart to find them all: check every transaction after "
             f"{_time(losses.complete_ms)}."
         )
+    lines += [
+        f"The move from {shard_id(move.source)} to {shard_id(move.target)} is "
+        + ("being finished." if move.state == "committed" else "canceled; no key has moved.")
+        for move in plan.topology.moves
+        if move.is_active
+    ]
     if losses.moving:
         lines.append(
-            f"Keys were moving in {', '.join(map(shard_id, losses.moving))}: run `themis-admin verify-shards`."
+            f"The keys of {', '.join(map(shard_id, losses.moving))} differ from the token table: restore a backup."
         )
     lines += [
         "Sequences fail until you set them. Only in a namespace with no trace of one left, they start again at 1.",

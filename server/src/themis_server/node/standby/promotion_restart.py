@@ -68,7 +68,7 @@ class Losses(msgspec.Struct, frozen=True):
     is_exhaustive: bool
     """Whether no other transaction can be partial."""
     moving: tuple[int, ...]
-    """The shards that were giving or taking keys, by the metadata or by their own state."""
+    """The shards whose keys differ from the token table for good. Only a primary of release 0.7 leaves any."""
 
 
 class Outcome(msgspec.Struct, frozen=True):
@@ -84,6 +84,13 @@ def load_outcome(local: LocalCache) -> Outcome | None:
     """Return the outcome of the last promotion that this node took part in."""
     stored = local.load(_STORED)
     return None if stored is None else msgspec.json.decode(stored, type=Outcome)
+
+
+def data_groups(topology: Topology) -> set[int]:
+    """Return the groups that may hold acknowledged writes: the metadata, and shards that own keys or are moving any."""
+    owners = topology.owners
+    moving = {group for move in topology.moves if move.is_active for group in (move.source, move.target)}
+    return {meta.GROUP, *moving, *(shard.group for shard in topology.shards if shard.shard_id in owners)}
 
 
 async def finish_promotion(config: Config) -> None:
@@ -119,7 +126,7 @@ def _decide(opened: OpenDirectory, promotion: Promotion) -> Outcome:
         plan = _plan(survey, promotion)
     except RecoveryRefused as error:
         return Outcome(promotion.id, refusal=str(error))
-    return Outcome(promotion.id, plan, _losses(opened, survey, promotion))
+    return Outcome(promotion.id, plan, _losses(opened, survey, promotion, plan))
 
 
 def _plan(survey: Survey, promotion: Promotion) -> Plan:
@@ -135,14 +142,15 @@ def _plan(survey: Survey, promotion: Promotion) -> Plan:
     return make_plan([survey, *followers], lost, unused, primary=promotion.source.datacenter)
 
 
-def _losses(opened: OpenDirectory, survey: Survey, promotion: Promotion) -> Losses:
-    topology = survey.topology
-    groups, owners = {shard.group: shard.shard_id for shard in topology.shards}, topology.owners
+def _losses(opened: OpenDirectory, survey: Survey, promotion: Promotion, plan: Plan) -> Losses:
+    assert plan.topology is not None
+    topology = plan.topology
+    groups = {shard.group for shard in topology.shards}
     copies = [copy for copy in survey.groups if copy.group in groups]
-    written_ms = {copy.group: version.to_unix_ms(copy.last_version) for copy in copies}
-    known_ms = {group: max(at_ms, promotion.complete_ms.get(group, 0)) for group, at_ms in written_ms.items()}
-    complete_ms = min(at_ms for group, at_ms in known_ms.items() if groups[group] in owners)
-    complete_ms = min(complete_ms, promotion.complete_ms.get(meta.GROUP, complete_ms))
+    written_ms = {copy.group: version.to_unix_ms(copy.last_version) for copy in survey.groups}
+    # A version is only the fallback: after a clock error it may lie in the future.
+    known_ms = written_ms | promotion.complete_ms
+    complete_ms = min(known_ms[group] for group in data_groups(topology) if group in written_ms)
     shards = {}
     for copy in copies:
         entries: list[Entry] = []
@@ -162,11 +170,13 @@ def _losses(opened: OpenDirectory, survey: Survey, promotion: Promotion) -> Loss
 
 
 def _moving(topology: Topology, shards: Mapping[int, ShardEnd]) -> tuple[int, ...]:
-    moving = {group for move in topology.moves if move.is_active for group in (move.source, move.target)}
-    for shard in topology.shards:
-        if shard.group in shards and ownership.load(shards[shard.group].state, shard.group).epoch != shard.ranges_since:
-            moving.add(shard.group)
-    return tuple(sorted(moving))
+    finishing = {group for move in topology.moves if move.state == "committed" for group in (move.source, move.target)}
+    return tuple(
+        shard.group
+        for shard in topology.shards
+        if shard.group in shards.keys() - finishing
+        and ownership.load(shards[shard.group].state, shard.group).epoch != shard.ranges_since
+    )
 
 
 async def _fetch(config: Config, opened: OpenDirectory, promotion: Promotion) -> Outcome:

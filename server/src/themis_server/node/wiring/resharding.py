@@ -12,7 +12,6 @@ from themis_server.admin.rebalance.operations import RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.admin.rebalance.resumer import RebalanceResumer
 from themis_server.admin.rebalance.status import ProgressReader
-from themis_server.admin.standby import is_standby_behind
 from themis_server.api.handlers.rebalance import RebalanceHandlers
 from themis_server.gateway.facade import Gateway
 from themis_server.maintenance.moves.salvage import salvage
@@ -48,7 +47,6 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     workers = MoveWorkers(components.ingestion, components.take_view, clock)
     moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, workers)
     moves.salvage = partial(salvage, gateway)
-    moves.is_standby_behind = partial(is_standby_behind, components.topology, calls)
     moves.on_cutover = components.instruments.cutover_seconds.observe
     records = RebalanceRecords(components.store, components.topology_manager)
     points = PointUsage(gateway.routing, calls, components.take_view)

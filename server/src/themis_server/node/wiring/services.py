@@ -197,6 +197,7 @@ def build_services(components: Components) -> Services:
         components.store,
         components.shards,
         clock,
+        hide=gateway.pending_fences.hide,
         retention_ms=config.idempotency.retention_ms,
         drops=retention,
     )
