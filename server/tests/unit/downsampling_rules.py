@@ -28,7 +28,7 @@ def _writer(node):
 
 
 def run_services(node):
-    downsampler = Downsampler(node.resolver, _executor(node), _writer(node), node.clock)
+    downsampler = Downsampler(node.gateway, _executor(node), _writer(node), node.clock)
     return RunServices(node.gateway, node.shards, node.store, downsampler, _writer(node), node.clock)
 
 

@@ -24,6 +24,7 @@ class Feature(Enum):
     """
 
     ID_BLOCKS = "blocks of collection ids", "0.8"
+    REMOVED_VALUES = "removing downsampled windows", "0.8"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

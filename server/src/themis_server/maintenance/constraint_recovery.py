@@ -19,6 +19,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.shards import versions as shard_versions
+from themis_server.maintenance.downsampling import rules
 from themis_server.metadata.catalog import exclusions
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
@@ -99,6 +100,7 @@ class ConstraintRecovery:
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
                     await self._remove_dropped(index.hidden_ids)
             await self._replace_change_logs(marker.plan_id)
+            await rules.start_over(self._catalog, marker.plan_id)
             self._local.save(_MARKER, msgspec.json.encode(_Marker(marker.plan_id, is_scheduled=True)))
         self._gateway.unique.is_recovering = False
 

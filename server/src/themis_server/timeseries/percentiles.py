@@ -67,7 +67,8 @@ class PercentileStates:
 
     def _hold(self, part: _Held) -> None:
         self._held.append(part)
-        self.held_bytes += sum([column.nbytes for column in part])
+        # Closing short windows takes more than their values did, so the further percentiles count in advance.
+        self.held_bytes += sum([column.nbytes for column in part]) + part.windows.nbytes * (len(self._functions) - 1)
 
     def _compute(self, parts: Sequence[_Held]) -> None:
         groups, windows = np.concatenate([one.groups for one in parts]), np.concatenate([one.windows for one in parts])

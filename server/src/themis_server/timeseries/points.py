@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 import numpy as np
 from numpy.typing import NDArray
+
+REMOVED: Final = "\ufdd0removed"
+"""Written over a value to remove it; reads skip it. Unicode reserves its first character for such use. Stored."""
 
 
 class Column(msgspec.Struct, frozen=True, eq=False, gc=False):

@@ -10,12 +10,14 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
+import numpy as np
+
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_fields, decode_block
 from themis_server.timeseries.columns import narrow_column
 from themis_server.timeseries.memory import points_bytes
-from themis_server.timeseries.merging import merge_points, within
-from themis_server.timeseries.points import Points
+from themis_server.timeseries.merging import merge_points, take_points, within
+from themis_server.timeseries.points import REMOVED, Column, Points
 from themis_server.timeseries.rows import MULTI_SERIES, decode_rows, head_of, row_fields, series_of
 
 CHUNK_BYTES: Final = 2 << 20
@@ -114,7 +116,7 @@ class PointDecoder:
                 self.stored_bytes -= sum([len(row) for _, row in rows])
                 self._day = read_bucket(rows, self._shards[at].deleted, self._projection)
             for series, whole in self._day:
-                points = within(whole, *self._times)
+                points = _without_removed(within(whole, *self._times))
                 if len(points.times) and (number := self._numbers.get(series)) is not None:
                     self._pieces.setdefault(number, []).append(points)
                     self._chunk_bytes += points_bytes(points)
@@ -130,6 +132,26 @@ class PointDecoder:
     def _take_chunk(self) -> Chunk:
         pieces, self._pieces, self._chunk_bytes = self._pieces, {}, 0
         return {number: join_pieces(pieces[number], self._projection.fields) for number in sorted(pieces)}
+
+
+def _without_removed(points: Points) -> Points:
+    """Return points without their removed values, and without the points and fields that have no others."""
+    removed = {
+        name: mask
+        for name, column in points.fields.items()
+        if column.values.dtype.hasobject and (mask := column.values == REMOVED).any()
+    }
+    if not removed:
+        return points
+    fields, is_left = {}, np.zeros(len(points.times), bool)
+    for name, column in points.fields.items():
+        present = np.ones(len(points.times), bool) if column.present is None else column.present
+        if name in removed:
+            present = present & ~removed[name]
+        if present.any():
+            fields[name] = Column(column.values, present)
+            is_left |= present
+    return take_points(Points(points.times, fields), is_left)
 
 
 def join_pieces(pieces: Sequence[Points], fields: Sequence[str] = ()) -> Points:

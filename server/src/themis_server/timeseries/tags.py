@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 from hashlib import sha256
 from typing import Any, Final, NamedTuple
 
@@ -19,6 +20,8 @@ TAGS_MAX: Final = 64
 TAG_BYTES_MAX: Final = 4096
 RESERVED: Final = ("_key", "_id", "_rev")
 _SPECIAL: Final = re.compile(r"[,=\\]")
+_ESCAPED: Final = re.compile(r"\\(.)")
+_TAG: Final = re.compile(r"((?:\\.|[^,=\\])+)=((?:\\.|[^,=\\])*)")
 
 
 class InvalidTags(ValueError):
@@ -55,6 +58,20 @@ def identify_series(tags: Mapping[str, Any]) -> SeriesIdentity:
         return SeriesIdentity(uuid_of_name(text), text, document)
     except InvalidName:
         return SeriesIdentity(uuid_of_name(sha256(text.encode()).hexdigest()), "", document)
+
+
+def original_tags(uuid: str, name: str, document: Mapping[str, Any]) -> dict[str, str] | None:
+    """Return the tags that a series was created with, whose document may have changed since; None if they are lost."""
+    if name:
+        found = _TAG.findall(name)
+        return {_ESCAPED.sub(r"\1", tag): _ESCAPED.sub(r"\1", value) for tag, value in found} if found else None
+    # Its name was hashed. Added attributes follow its tags.
+    texts = [(tag, value) for tag, value in document.items() if isinstance(value, str)][:TAGS_MAX]
+    for count in range(len(texts), -1, -1):
+        with suppress(InvalidTags):
+            if identify_series(tags := dict(texts[:count])).uuid == uuid:
+                return tags
+    return None
 
 
 def _escape(text: str) -> str:

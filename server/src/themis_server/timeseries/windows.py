@@ -58,6 +58,8 @@ class WindowQuery:
     fill: Fill = "none"
     by: tuple[str, ...] | None = None
     """The tags to group by; (): one group of all series; None: each series is its own group."""
+    merges_equal_tags: bool = False
+    """Without `by`, whether series are grouped by all their string attributes, which edits can make equal."""
 
 
 class OpenWindowsTooLarge(MemoryExceeded):
@@ -78,7 +80,7 @@ class WindowAggregation:
         self._query = query
         self._bytes_max = memory_bytes_max // _COPIES
         self._merge_at = memory_bytes_max // _UNMERGED_SHARE
-        self.groups, self._group_tags = _group(tags, query.by)
+        self.groups, self._group_tags = _group(tags, query)
         self._inside = Fold(self.groups, query.functions, query.every)
         self._before, self._after = [Fold(self.groups, query.functions, query.every or 1) for _ in range(2)]
         self._extents: dict[int, tuple[int, int]] = {}
@@ -218,15 +220,18 @@ def _quietly() -> np.errstate:
 
 
 def _group(
-    series: Sequence[Mapping[str, Any]], by: Sequence[str] | None
+    series: Sequence[Mapping[str, Any]], query: WindowQuery
 ) -> tuple[NDArray[np.int64], Sequence[Mapping[str, Any]]]:
     """Return the group of each series, and the tags of each group."""
-    if by is None:
+    if query.by is None and not query.merges_equal_tags:
         return np.arange(len(series)), series
     groups: dict[bytes, tuple[int, Mapping[str, Any]]] = {}
     numbers = []
     for document in series:  # it may have been given any JSON value
-        tags = {tag: document[tag] for tag in by if document.get(tag) is not None}
+        if query.by is None:
+            tags = {tag: value for tag, value in document.items() if isinstance(value, str)}
+        else:
+            tags = {tag: document[tag] for tag in query.by if document.get(tag) is not None}
         numbers.append(groups.setdefault(orjson.dumps(tags, option=orjson.OPT_SORT_KEYS), (len(groups), tags))[0])
     return np.array(numbers, np.int64), [tags for _, tags in groups.values()]
 

@@ -320,9 +320,9 @@ _COVERED = {
     "NamespaceOptions": "auto_create_collections query_consistency",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
-        " is_truncated pending_fence downsampling"
+        " is_truncated pending_fence downsampling edited_tags"
     ),
-    "DownsamplingRule": "source every aggregates by zone interval_s created_ms",
+    "DownsamplingRule": "source every aggregates by zone interval_s created_ms recovery",
     "PendingFence": "replaced is_retained",
     "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals is_canceled",
     # A backup leaves these three out; see unit/conversion.

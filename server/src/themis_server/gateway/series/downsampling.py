@@ -1,46 +1,68 @@
 """Downsampling: window aggregates of one collection, written as points of another.
 
 A written window replaces the stored one. So only complete windows are read, only aggregates that need no points outside
-their window are allowed, and a window that retention has cut into replaces nothing.
+their window are allowed, and a window that retention has cut into replaces nothing. See `retagging` for windows that
+move to another series.
 """
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Final
+from itertools import accumulate
+from typing import Final, NamedTuple
 
 import msgspec
-import numpy as np
-import orjson
-from numpy.typing import NDArray
 
+from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway import features
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.resolution.resolver import Action, QualifiedName, Resolver
-from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest, check_limits
+from themis_server.gateway.series.retagging import Siblings, Windows, edited_names, string_tags
+from themis_server.gateway.series.source import PointSource
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.keys import collection_key
+from themis_server.metadata.stores.protocol import Put
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
 from themis_server.timeseries.grids import InvalidWindow, Step, parse_window_size, window_start
 from themis_server.timeseries.merging import take_points
-from themis_server.timeseries.points import Column, Points, Series
+from themis_server.timeseries.points import Series
 from themis_server.timeseries.retention import complete_from
-from themis_server.timeseries.tags import InvalidTags, identify_series
+from themis_server.timeseries.tags import TAG_BYTES_MAX, InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, iso_text
 
-_POINTS: Final = 20_000
-"""Points per append; partitioning them blocks the event loop."""
+_VALUES: Final = 60_000
+"""Times and values per append; converting and partitioning them blocks the event loop."""
 _NS_PER_MS: Final = 1_000_000
+
+
+class Portion(NamedTuple):
+    """What one append writes."""
+
+    series: list[Series]
+    points: int
+    """0 if it removes windows."""
+
+
+class _Changes(NamedTuple):
+    removed: Iterable[Series]
+    written: Iterable[Series]
+    edited: set[str]
 
 
 class Downsampler:
     """Appends the result of a query to another collection."""
 
-    def __init__(self, resolver: Resolver, executor: SeriesExecutor, writer: PointWriter, clock: Clock) -> None:
-        self._resolver = resolver
+    def __init__(self, gateway: Gateway, executor: SeriesExecutor, writer: PointWriter, clock: Clock) -> None:
+        self._gateway = gateway
+        self._catalog = gateway.catalog_sync.catalog
         self._executor = executor
         self._writer = writer
         self._clock = clock
@@ -60,7 +82,8 @@ class Downsampler:
         written, expired = 0, None
         async for portion in self.portions(context, replace(request, start=start, end=end), into, last_window):
             try:
-                written += await self._writer.append(context, request.namespace, into, portion)
+                await self._writer.append(context, request.namespace, into, portion.series)
+                written += portion.points
             except BeyondRetention as error:  # the other portions are still written
                 expired = error
         if expired is not None:
@@ -69,25 +92,17 @@ class Downsampler:
 
     async def portions(
         self, context: RequestContext, request: SeriesRequest, into: str, last_window: int = TIME_MAX
-    ) -> AsyncIterator[list[Series]]:
-        """Yield what to append for a request of whole windows.
+    ) -> AsyncIterator[Portion]:
+        """Yield what to append for a request of whole windows, which is divided by time as the memory limit requires.
 
         Raises:
             ThemisServerError: also if retention keeps the window that starts at `last_window` from being updated.
         """
-        async for found in self._windows(context, request, window_size_of(request, into)):
-            for portion in _portions(await self._writable(context, request, into, found, last_window)):
-                yield portion
-
-    async def _windows(
-        self, context: RequestContext, request: SeriesRequest, every: Step
-    ) -> AsyncIterator[list[Series]]:
-        """Yield the result of a request, divided by time as far as the memory limit requires."""
-        parts = [replace(request, may_grow=False)]
+        every, parts = window_size_of(request, into), [replace(request, may_grow=False, merges_equal_tags=True)]
         while parts:
             part = parts.pop()
             try:
-                found, _ = await self._executor.run(context, part)
+                changes = await self._changes(context, part, into, last_window)
             except ThemisServerError as error:
                 if error.code != ErrorCode.QUERY_LIMIT or part.may_grow:
                     raise
@@ -95,45 +110,103 @@ class Downsampler:
                     parts.append(replace(part, may_grow=True))
                 else:
                     parts += [replace(part, start=middle), replace(part, end=middle)]
-            else:
-                yield found
+                continue
+            await self._remember(request.namespace, into, changes.edited)
+            for series in _portions(changes.removed):
+                yield Portion(series, 0)
+            for series in _portions(changes.written):
+                yield Portion(series, sum([len(one.points.times) for one in series]))
+            await self._remember(request.namespace, into, changes.edited)  # the appends may have created the target
 
-    async def _writable(
-        self, context: RequestContext, request: SeriesRequest, into: str, found: Sequence[Series], last_window: int
-    ) -> Iterable[Series]:
-        """Return the windows without those that retention has cut into and that are already stored."""
-        windows = await asyncio.to_thread(_with_string_tags, found, request.by)
-        # Read after the points, so that it covers whatever retention removed meanwhile.
+    async def _changes(self, context: RequestContext, request: SeriesRequest, into: str, last_window: int) -> _Changes:
+        """Compute windows, and compare them with the stored ones where they cannot simply replace those."""
+        found, _ = await self._executor.run(context, request)
+        if not (windows := await asyncio.to_thread(_by_target_series, found, request.by)):
+            return _Changes((), (), set())
+        # Read after the points, so that it covers whatever retention and edits have done meanwhile.
         name = QualifiedName(request.namespace, request.collection)
-        source = (await self._resolver.resolve(context, name, Action.READ)).collection.record
-        earliest = complete_from(source.options.points_retention_days, source.points_expired_ms, self._clock.unix_ms())
-        first = min([int(series.points.times[0]) for series in windows.values()], default=earliest)
-        if first >= earliest:
-            return windows.values()
-        stored = await self._stored(
-            context, SeriesRequest(namespace=request.namespace, collection=into, tags={}, start=first, end=earliest)
-        )
-        new, any_stored = await asyncio.to_thread(_without_stored, windows, stored)
-        if any_stored and last_window < earliest:
-            raise _invalid(
-                f"the window of {iso_text(last_window)} cannot be brought up to date, as the retention of "
-                f"{request.collection!r} has left points only from {iso_text(earliest)} on; downsample to windows that "
-                "are shorter than what it keeps, and make the longer ones of those",
-                "/every",
-            )
-        return new
+        source = await self._gateway.resolver.resolve(context, name, Action.READ)
+        record = source.collection.record
+        earliest = complete_from(record.options.points_retention_days, record.points_expired_ms, self._clock.unix_ms())
+        edited = {*record.edited_tags, *await edited_names(self._gateway, source, request.by)}
+        if (target := await self._target(context, request.namespace, into)) is None:
+            return _Changes((), windows.values(), edited)
+        edited.update(target.collection.record.edited_tags)
+        siblings, first = Siblings(windows, edited), min([one.points.times.item(0) for one in windows.values()])
+        wanted = await siblings.find(self._gateway, target)
+        end = max([one.points.times.item(-1) for one in windows.values()]) + 1 if wanted else earliest
+        if first < earliest:
+            wanted |= {uuid: one.tags for uuid, one in windows.items()}
+        if not wanted:
+            return _Changes((), windows.values(), edited)
+        stored = await self._stored(target, wanted, (first, end), may_grow=request.may_grow)
+        written: Iterable[Series] = windows.values()
+        if first < earliest:
+            written, any_stored = await asyncio.to_thread(siblings.without_stored, stored, earliest)
+            if any_stored and last_window < earliest:
+                raise _invalid(
+                    f"the window of {iso_text(last_window)} cannot be brought up to date, as the retention of "
+                    f"{request.collection!r} has left points only from {iso_text(earliest)} on; downsample to windows "
+                    "that are shorter than what it keeps, and make the longer ones of those",
+                    "/every",
+                )
+        if not features.is_enabled(features.Feature.REMOVED_VALUES, self._gateway.routing.topology.current):
+            return _Changes((), written, edited)
+        removals = await asyncio.to_thread(siblings.removals, stored, earliest)
+        kept = await self._deleted(source, {uuid: one.tags for uuid, one in removals.items()})
+        return _Changes([one for uuid, one in removals.items() if uuid not in kept], written, edited)
 
-    async def _stored(self, context: RequestContext, request: SeriesRequest) -> list[Series]:
+    async def _target(self, context: RequestContext, namespace: str, into: str) -> CollectionHandle | None:
         try:
-            return (await self._executor.run(context, request))[0]
+            return await self._gateway.resolver.resolve(context, QualifiedName(namespace, into), Action.READ)
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND:
                 raise
-            return []
+            return None
+
+    async def _stored(
+        self,
+        target: CollectionHandle,
+        series: Mapping[bytes, Mapping[str, str]],
+        times: tuple[int, int],
+        *,
+        may_grow: bool,
+    ) -> Windows:
+        async def read(source: PointSource) -> Windows:
+            found, _ = await source.collect(source.series, times, (), source.memory_bytes_max)
+            return await asyncio.to_thread(_by_target_series, found, None)
+
+        return await self._executor.reader.run_on(target, series, read, may_grow=may_grow)
+
+    async def _deleted(self, source: CollectionHandle, series: Mapping[bytes, Mapping[str, str]]) -> set[bytes]:
+        """Return those series that the source had with the same tags, and has no more. Their windows have not moved."""
+        gone = set()
+        for uuid in await self._executor.reader.run_on(source, series, PointSource.deleted):
+            found = await self._gateway.entities.read(
+                source.context, source.collection.prefix.text, uuid_from_bytes(uuid)
+            )
+            if found.stored is None:
+                gone.add(uuid)
+        return gone
+
+    async def _remember(self, namespace: str, into: str, edited: Collection[str]) -> None:
+        """Note edited tags in the target's record: the source does not show an edit that was undone."""
+        target = self._catalog.collections.get(namespace, {}).get(into)
+        if target is None:
+            return
+        names = list(target.record.edited_tags)
+        room = TAG_BYTES_MAX - sum(map(len, names))
+        new = sorted({*edited} - {*names}, key=len)
+        names += [name for name, size in zip(new, accumulate(map(len, new)), strict=True) if size <= room]
+        if len(names) > len(target.record.edited_tags):
+            key, record = collection_key(target), msgspec.structs.replace(target.record, edited_tags=tuple(names))
+            put = Put(key, msgspec.json.encode(record))
+            await self._catalog.commit({key: target.revision}, [put], NO_EXTRAS, is_upkeep=True)
 
 
 def window_size_of(request: SeriesRequest, into: str) -> Step:
     """Return the size of a request's windows; raises invalid_body if its result cannot be stored."""
+    check_limits(request)
     if into == request.collection:
         raise _invalid("into must name another collection than the source", "/into")
     if grown := [name for name in request.aggregates if name in COUNTER_FUNCTIONS]:
@@ -154,64 +227,32 @@ def _middle(every: Step, times: tuple[int, int] | None) -> int | None:
     return next((start for start in starts if start > first), None)
 
 
-def _with_string_tags(found: Sequence[Series], by: Sequence[str] | None) -> dict[bytes, Series]:
-    """Key series by their tags as strings; the document of a series may hold any value."""
+def _by_target_series(found: Sequence[Series], by: Sequence[str] | None) -> Windows:
     windows: dict[bytes, Series] = {}
     for series in found:
-        tags = _string_tags(series.tags, by or ())
+        tags = string_tags(series.tags, by)
         try:
-            key = identify_series(tags).document
+            identity = identify_series(tags)
         except InvalidTags as error:
             raise _invalid(f"{error}; name the tags to keep in by", "/by") from None
-        if key in windows:
-            detail = f"two series would both have the tags {key.decode()[:200]}; say in by what tells series apart"
-            raise _invalid(detail, "/by")
-        windows[key] = Series(tags, series.points)
+        if (uuid := uuid_to_bytes(identity.uuid)) in windows:
+            shown = identity.document.decode()[:200]
+            raise _invalid(f"two series would both have the tags {shown}; say in by what tells series apart", "/by")
+        windows[uuid] = Series(tags, series.points)
     return windows
-
-
-def _string_tags(document: Mapping[str, Any], by: Sequence[str]) -> dict[str, str]:
-    return {
-        name: value if isinstance(value, str) else orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
-        for name, value in document.items()
-        if isinstance(value, str) or name in by
-    }
-
-
-def _without_stored(windows: Mapping[bytes, Series], stored: Sequence[Series]) -> tuple[list[Series], bool]:
-    """Return windows without the values that are already stored, and whether there were any."""
-    new, any_stored = dict(windows), False
-    for old in stored:
-        key = orjson.dumps(_string_tags(old.tags, ()), option=orjson.OPT_SORT_KEYS)
-        if key not in new:
-            continue
-        points = new[key].points
-        fields, is_left = {}, np.zeros(len(points.times), bool)
-        for name, column in points.fields.items():
-            is_stored = np.isin(points.times, _times_of(old.points, name))
-            present = ~is_stored if column.present is None else column.present & ~is_stored
-            fields[name] = Column(column.values, present)
-            is_left |= present
-            any_stored |= bool(is_stored.any())
-        new[key] = Series(new[key].tags, take_points(Points(points.times, fields), is_left))
-    return list(new.values()), any_stored
-
-
-def _times_of(points: Points, field: str) -> NDArray[np.int64]:
-    column = points.fields.get(field)
-    if column is None:
-        return points.times[:0]
-    return points.times if column.present is None else points.times[column.present]
 
 
 def _portions(found: Iterable[Series]) -> Iterator[list[Series]]:
     portion, count = list[Series](), 0
     for series in found:
-        portion.append(series)
-        count += len(series.points.times)
-        if count >= _POINTS:
-            yield portion
-            portion, count = [], 0
+        width = len(series.points.fields) + 1
+        step = max(_VALUES // width, 1)
+        for start in range(0, len(series.points.times), step):
+            portion.append(Series(series.tags, take_points(series.points, slice(start, start + step))))
+            count += width * len(portion[-1].points.times)
+            if count + width > _VALUES:
+                yield portion
+                portion, count = [], 0
     if portion:
         yield portion
 

@@ -28,6 +28,7 @@ from themis_server.timeseries.lookback import range_extensions
 from themis_server.timeseries.memory import json_bytes_min
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.reading import Projection
+from themis_server.timeseries.tags import TAGS_MAX
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.timeseries.windows import Aggregate, OpenWindowsTooLarge, WindowAggregation, WindowQuery
 
@@ -35,6 +36,8 @@ T = TypeVar("T")
 
 _PASSES_GROWTH: Final = 4
 MISSING_FIELDS_MAX: Final = 2_000_000
+AGGREGATES_MAX: Final = 20
+FIELDS_MAX: Final = 1000
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,6 +54,8 @@ class SeriesRequest:
     aggregates: tuple[str, ...] = ()
     fill: Fill = "none"
     by: tuple[str, ...] | None = None
+    merges_equal_tags: bool = False
+    """See `WindowQuery`."""
     zone: str = "UTC"
     memory_bytes_max: int | None = None
     """None: the node's default."""
@@ -68,7 +73,7 @@ class SeriesExecutor:
     """Runs time series queries."""
 
     def __init__(self, reader: PointReader) -> None:
-        self._reader = reader
+        self.reader = reader
 
     async def run(self, context: RequestContext, request: SeriesRequest) -> tuple[list[Series], Provenance]:
         """Return the series that have points; raises `ThemisServerError`."""
@@ -93,15 +98,27 @@ class SeriesExecutor:
         name = QualifiedName(request.namespace, request.collection)
         try:
             read_source = partial(read, request, _window_query(request))
-            return await self._reader.run(
+            return await self.reader.run(
                 context, name, request.tags, read_source, request.memory_bytes_max, may_grow=request.may_grow
             )
         except InvalidWindow as error:
             raise _invalid(str(error), "") from None
 
 
+def check_limits(request: SeriesRequest) -> None:
+    """Raise invalid_body for a request with too many names, whether it comes from the API, AQL or a stored rule."""
+    for member, names, most in (
+        ("aggregates", request.aggregates, AGGREGATES_MAX),
+        ("fields", request.fields, FIELDS_MAX),
+        ("by", request.by or (), TAGS_MAX),
+    ):
+        if len(names) > most:
+            raise _invalid(f"{member} has {len(names):,} members; name at most {most:,}", f"/{member}")
+
+
 def _check(request: SeriesRequest) -> None:
     """Reject an empty time range, and options that need aggregates, before anything is read."""
+    check_limits(request)
     if request.start >= request.end:
         raise _invalid("the time range is empty: from must be before to", "/to")
     if not request.aggregates:
@@ -120,7 +137,7 @@ def _window_query(request: SeriesRequest) -> WindowQuery:
     parse_zone(request.zone)
     every = None if request.every is None else parse_window_size(request.every, request.zone)
     start, end = None if request.start == TIME_MIN else request.start, None if request.end == TIME_MAX else request.end
-    return WindowQuery(request.aggregates, every, start, end, request.fill, request.by)
+    return WindowQuery(request.aggregates, every, start, end, request.fill, request.by, request.merges_equal_tags)
 
 
 async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: PointSource) -> PointCursor:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from typing import Final, TypeVar
@@ -63,6 +63,20 @@ class PointReader:
 
         return await self.run(request, QualifiedName(namespace, collection), tags, collect)
 
+    async def run_on(
+        self,
+        handle: CollectionHandle,
+        series: Mapping[bytes, Mapping[str, str]],
+        read: Callable[[PointSource], Awaitable[T]],
+        *,
+        may_grow: bool = False,
+    ) -> T:
+        """Like `run`, for series that are given by their uuids and tags, and need not exist."""
+        provenance, consistency = Provenance(self._shards.routing.me), handle.context.consistency
+        uuids, tags, limit = list(series), list(series.values()), self._memory_bytes_max
+        source = PointSource(self._shards, handle.collection, consistency, provenance, uuids, tags, False, limit)
+        return await self._read(source, read, may_grow=may_grow)
+
     async def run(
         self,
         request: RequestContext,
@@ -93,26 +107,27 @@ class PointReader:
                 self._shards, handle.collection, request.consistency, provenance, uuids, documents, is_whole, limit
             )
 
-        async def read_large() -> T:
-            async with self._large_read:
-                with memory_errors(self._large_bytes_max, _NODE_SETTING):
-                    large = replace(source, memory_bytes_max=self._large_bytes_max)
-                    return await repeat_after_moves(lambda: read(large))
-
         handle = await resolver.resolve(request, name, Action.READ)
         source = await self._gateway.scanner.follow_drop(handle, select, lambda selected: not selected.uuids)
         try:
-            with memory_errors(limit):
-                try:
-                    return await repeat_after_moves(lambda: read(source)), provenance
-                except MemoryExceeded:
-                    if not (may_grow and self._memory_bytes_max <= limit < self._large_bytes_max):
-                        raise
-            return await read_large(), provenance
+            return await self._read(source, read, may_grow=may_grow), provenance
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND or await resolver.replacement(handle) is None:
                 raise
             return await self.run(request, name, tags, read, memory_bytes_max, may_grow=may_grow)
+
+    async def _read(self, source: PointSource, read: Callable[[PointSource], Awaitable[T]], *, may_grow: bool) -> T:
+        limit = source.memory_bytes_max
+        with memory_errors(limit):
+            try:
+                return await repeat_after_moves(lambda: read(source))
+            except MemoryExceeded:
+                if not (may_grow and self._memory_bytes_max <= limit < self._large_bytes_max):
+                    raise
+        async with self._large_read:
+            with memory_errors(self._large_bytes_max, _NODE_SETTING):
+                large = replace(source, memory_bytes_max=self._large_bytes_max)
+                return await repeat_after_moves(lambda: read(large))
 
 
 @contextmanager

@@ -34,6 +34,7 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True):
     complete_ms: int = 0
     """When the last run began that has finished."""
     error: str = ""
+    recovery: str = ""
 
 
 def progress_key(target: Collection) -> str:
@@ -43,12 +44,14 @@ def progress_key(target: Collection) -> str:
 
 async def load_progress(store: MetadataStore, target: Collection) -> tuple[Progress, int]:
     """Return the progress of a collection's rule, and the revision of its key."""
-    assert target.record.downsampling is not None
-    empty = Progress(target.record.downsampling.created_ms)
+    rule = target.record.downsampling
+    assert rule is not None
+    empty = Progress(rule.created_ms, recovery=rule.recovery)
     if (value := await store.get(progress_key(target))) is None:
         return empty, 0
     stored = msgspec.json.decode(value.data, type=Progress)
-    return stored if stored.rule_created_ms == empty.rule_created_ms else empty, value.revision
+    is_current = (stored.rule_created_ms, stored.recovery) == (rule.created_ms, rule.recovery)
+    return stored if is_current else empty, value.revision
 
 
 async def remove_obsolete(store: MetadataStore, catalog: Catalog) -> None:

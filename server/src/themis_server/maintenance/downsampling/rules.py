@@ -12,7 +12,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.series.downsampling import window_size_of
 from themis_server.gateway.series.executor import SeriesRequest
-from themis_server.metadata.catalog.catalog import Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog.keys import collection_key
 from themis_server.metadata.catalog.records import CollectionOptions, DownsamplingRule
 from themis_server.metadata.stores.protocol import FREES_SPACE, Put
@@ -94,7 +94,7 @@ async def prepare(catalog: Catalog, namespace: str, into: str, rule: Downsamplin
                 raise
     target = catalog.resolve(prefix)
     if (old := target.record.downsampling) is not None:
-        rule = replace(rule, created_ms=old.created_ms)
+        rule = replace(rule, created_ms=old.created_ms, recovery=old.recovery)
         if rule != replace(old, interval_s=rule.interval_s):
             raise ThemisServerError(
                 ErrorCode.DOWNSAMPLING_RULE_EXISTS,
@@ -113,6 +113,16 @@ async def drop(catalog: Catalog, namespace: str, into: str, extras: TransactionE
         raise ThemisServerError(ErrorCode.DOWNSAMPLING_RULE_NOT_FOUND, detail)
     key, record = collection_key(target), replace(target.record, downsampling=None)
     await catalog.commit({key: target.revision}, [Put(key, msgspec.json.encode(record)), FREES_SPACE], extras)
+
+
+async def start_over(catalog: Catalog, plan_id: str) -> None:
+    """Make every rule recompute its windows after a recovery, whose shards resume from different moments."""
+    for target in list(catalog.by_id.values()):
+        if (rule := target.record.downsampling) is not None and rule.recovery != plan_id:
+            key, record = collection_key(target), replace(target.record, downsampling=replace(rule, recovery=plan_id))
+            await catalog.commit(
+                {key: target.revision}, [Put(key, msgspec.json.encode(record))], NO_EXTRAS, is_upkeep=True
+            )
 
 
 async def store(catalog: Catalog, target: Collection, extras: TransactionExtras) -> None:

@@ -94,7 +94,7 @@ class RuleRun:
     async def _update(self) -> None:
         source, every = await self._source()
         if self._progress.source_id != source.id:  # it is new, truncated or restored
-            self._progress = Progress(self._rule.created_ms, source.id)
+            self._progress = Progress(self._rule.created_ms, source.id, recovery=self._rule.recovery)
         await self._plan(source, every)
         while pending := self._progress.pending:
             start, end = _first_step(pending, every)
@@ -111,8 +111,9 @@ class RuleRun:
             every = window_size_of(self._request, into)
             rules.sources_of(self._catalog, namespace, into, self._rule)
         except ThemisServerError as error:
-            remedy = "; create it again, or drop the rule" if error.code == ErrorCode.COLLECTION_NOT_FOUND else ""
-            raise JobFailedError(error.detail + remedy) from None
+            is_missing = error.code == ErrorCode.COLLECTION_NOT_FOUND
+            remedy = "create it again, or drop the rule" if is_missing else "drop the rule, and create another"
+            raise JobFailedError(f"{error.detail}; {remedy}") from None
         name = QualifiedName(namespace, self._rule.source)
         return (await self._services.gateway.resolver.resolve(self._context, name, Action.READ)).collection, every
 
@@ -146,8 +147,8 @@ class RuleRun:
             await self._require_current()
             context = replace(services.gateway.context(principal=SYSTEM), bindings=self._bindings)
             with suppress(BeyondRetention):  # the target would delete those windows anyway
-                await services.writer.append(context, target.namespace, target.name, portion)
-            await execution.checkpoint(execution.job.done + sum([len(one.points.times) for one in portion]))
+                await services.writer.append(context, target.namespace, target.name, portion.series)
+            await execution.checkpoint(execution.job.done + portion.points)
         await execution.checkpoint()
 
     async def _require_current(self) -> None:

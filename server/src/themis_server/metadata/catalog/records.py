@@ -192,6 +192,8 @@ class DownsamplingRule(msgspec.Struct, frozen=True, omit_defaults=True):
     zone: str
     interval_s: int
     created_ms: int
+    recovery: str = ""
+    """The plan of the last recovery from quorum loss, which may have lost some of what the rule had written."""
 
 
 class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -214,6 +216,8 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether a truncate has ever changed its id."""
     pending_fence: PendingFence | None = None
     downsampling: DownsamplingRule | None = None
+    edited_tags: tuple[str, ...] = ()
+    """The tags that have changed in series that were downsampled into it (see `gateway.series.retagging`)."""
 
     def with_options(self, options: CollectionOptions, now_ms: int) -> CollectionRecord:
         """Return it with other options. Without change_images it has no change log."""

@@ -256,7 +256,7 @@ def build_services(components: Components) -> Services:
     )
     dropped = components.instruments.points_dropped
     appending = PointWriter(gateway, clock, dropped.labels("retention"))
-    downsampler = Downsampler(gateway.resolver, asking, appending, clock)
+    downsampler = Downsampler(gateway, asking, appending, clock)
     rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
     gateway.jobs.register(DownsamplingResumer(rule_runs))
 

@@ -32,7 +32,7 @@ async def node() -> AsyncIterator[SeriesNode]:
 
 async def downsample(node: SeriesNode, every: str, *aggregates: str, **more: Any) -> int:
     asked = SeriesRequest(namespace="app", collection="raw", tags={}, every=every, aggregates=aggregates, **more)
-    return await Downsampler(node.resolver, node.asking(), node.appending(), node.clock).run(BACKGROUND, asked, "kept")
+    return await Downsampler(node.gateway, node.asking(), node.appending(), node.clock).run(BACKGROUND, asked, "kept")
 
 
 async def values(node: SeriesNode, collection: str, **options: Any) -> list[dict[str, list[Any]]]:

@@ -189,7 +189,7 @@ async def test_downsampling_divides_what_exceeds_the_memory_limit(node: SeriesNo
     values = await fill(node, hosts=2, days=5, daily=1440)
     options = {"every": "2m", "aggregates": ("max",), "memory_bytes_max": 64 * KIB}
     await refused(node.find("cpu", **options), ErrorCode.QUERY_LIMIT)
-    downsampler = Downsampler(node.resolver, node.asking(), node.appending(), node.clock)
+    downsampler = Downsampler(node.gateway, node.asking(), node.appending(), node.clock)
 
     written = await downsampler.run(
         BACKGROUND, SeriesRequest(namespace="app", collection="cpu", tags={}, **options), "kept"
