@@ -8899,7 +8899,11 @@ components:
           type: array
           description: The time of each point.
           maxItems: 100000
-          items: {description: 'Unix time in milliseconds (or `unit`), or an ISO 8601 string.'}
+          items: {description: 'Unix time in milliseconds (or `unit`), which may have a fraction, or an ISO 8601 string.'}
+        time_fraction:
+          type: array
+          description: What to add to each time, as in a series that was read.
+          items: {type: number, minimum: 0, description: 'A part of a millisecond (or of `unit`), less than 1.'}
         values:
           type: object
           description: |
@@ -9047,12 +9051,18 @@ components:
         tags: {type: object, description: The tags of the series., additionalProperties: {}}
         time:
           type: array
-          description: The time of each point, or the start of its window; ascending.
+          description: |
+            The time of each point, or the start of its window; ascending. The SDKs add `time_fraction` to it, and keep all
+            digits.
           items: {type: integer, format: int64, minimum: -9007199254740991, maximum: 9007199254740991, description: 'A number of milliseconds since 1970, or of `unit` if that is `s` or `us`.'}
         values:
           type: object
           description: For each field, an array with one value per time, and null for none.
           additionalProperties: {}
+        time_fraction:
+          type: array
+          description: What each time has beyond the whole number in `time`, if any has more.
+          items: {type: number, description: 'A part of the unit of `time`, with up to nine digits.'}
         time_ns:
           type: array
           description: |

@@ -75,6 +75,9 @@ _KINDS: Final = {
     ("search", "filter"): "Map<String, ?>",
 }
 
+# What JSON has no exact numbers for is converted by a function of the SDK.
+_CONVERTERS: Final = {"queryPoints": "PointsFlows::decode"}
+
 # What a caller can do something about: it is not there, it is there already, somebody else was faster.
 _TOLD_STATUSES: Final = frozenset({404, 409, 410, 412})
 _UNTOLD_CODES: Final = frozenset({"route_not_found", "metadata_conflict", "topology_conflict"})
@@ -289,7 +292,9 @@ class JavaMethod:
             return running(f"Provisioning.{wrapper}(core(), request, {', '.join(switches)})", "    ")
         model = str(self.operation.success.model)
         parts = ["core()", f"{model}.class"]
-        if self.method.result is not None:
+        if converter := _CONVERTERS.get(self.operation.operation_id):
+            parts.append(converter)
+        elif self.method.result is not None:
             parts.append(f"{model}::{component_name(self.method.result.name, model)}")
         if self.method.is_paged:
             parts.append(f"{model}::cursor")
@@ -386,7 +391,7 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
         "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
-        **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "Provisioning", "Step")},
+        **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "PointsFlows", "Provisioning", "Step")},
         "Supplier": "java.util.function.Supplier",
         "Duration": "java.time.Duration",
         "Collections": "java.util.Collections",

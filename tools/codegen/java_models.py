@@ -46,6 +46,8 @@ _IMPORTS: Final = {
 _TEXTS: Final = {"QueryPlan": "text"}
 # Values that the server accepts only for deployed clients of release 0.7.
 _WIRE_ONLY: Final = {("ArrayMatching", "checked")}
+# Members that the SDK completes after it has decoded them.
+_COMPLETED: Final = {"SeriesFound.time": "List<Number>"}
 _PRIMITIVES: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
 
 _INSTANT_READER: Final = """
@@ -239,7 +241,7 @@ class _Emitter:
     def component(self, field: Field, struct: Struct) -> str:
         name = component_name(field.name, struct.name)
         where = f"{struct.name}.{field.name}"
-        kind = self.type(field.type, where, is_request=struct.is_request)
+        kind = _COMPLETED.get(where) or self.type(field.type, where, is_request=struct.is_request)
         parts = []
         if field.required and not struct.is_request:
             parts.append(f"@JsonProperty(value = {quoted(field.name)}, required = true)")

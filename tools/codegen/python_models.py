@@ -19,6 +19,8 @@ __all__ = ["Side", "attribute_name", "emit_models", "type_text"]
 
 Side = Literal["server", "client"]
 
+# Members that the SDK completes after it has decoded them.
+_CLIENT_TYPES = {("SeriesFound", "time"): "list[int | float]"}
 # Users of other stores of vectors expect dicts: `match["score"]`, `dict(match)`.
 _LIKE_DICTS = frozenset({"VectorMatch"})
 _BY_NAME = '''def keys(self) -> tuple[str, ...]:
@@ -112,6 +114,8 @@ class _Emitter:
     def _declared(self, field: Field, struct: Struct) -> tuple[str, str]:
         """Return the type of a member, and its default; "" if it has none."""
         kind = self.type(field.type, is_request=struct.is_request)
+        if self.side == "client":
+            kind = _CLIENT_TYPES.get((struct.name, field.name), kind)
         if field.required:
             return (f"{kind} | None" if field.nullable else kind), ""
         if field.nullable:

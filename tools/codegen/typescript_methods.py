@@ -56,6 +56,9 @@ _ARGUMENTS: Final = frozenset(
 # Hand-written methods with generated options: the method name, and the fields that it sets itself.
 _HAND_WRITTEN: Final = {"queryAql": ("query", ("query", "params", "namespace", "consistency", "max_lag_ms"))}
 
+# What JSON has no exact numbers for is converted by a function of the SDK.
+_CONVERTERS: Final = {"queryPoints": "decodeSeries"}
+
 # Only errors that a caller can act on get a `@throws` tag.
 _DOCUMENTED_STATUSES: Final = frozenset({404, 409, 410, 412})
 _UNDOCUMENTED_CODES: Final = frozenset({"route_not_found", "metadata_conflict", "topology_conflict"})
@@ -99,6 +102,7 @@ def emit_typescript_methods(api: Api) -> str:
                 imports("../core/core.js", ["type ClientCore"]),
                 imports("../base/option_names.js", _OPTION_NAMES.values(), used_in=code),
                 imports("../core/options.js", _OPTIONS, used_in=code),
+                imports("../operations/points.js", _CONVERTERS.values(), used_in=code),
                 *([imports("../operations/provisioning.js", wrappers)] if wrappers else []),
                 imports("../base/validation.js", _VALIDATORS, used_in=code),
                 imports("./models.js", models, used_in=code),
@@ -252,6 +256,8 @@ class _Method:
         value = f"response.{method.result.name}" if method.result else "response"
         if secrets:
             value = f"withoutSecrets({value}, {', '.join(map(text_literal, secrets))})"
+        elif converter := _CONVERTERS.get(operation.operation_id):
+            value = f"{converter}({value})"
         elif method.result and isinstance(method.result.type, Array):
             value = f"[...{value}]"
         return f"    const response = await {call};\n    return {value};"

@@ -97,7 +97,7 @@ function areCoordinates(value: unknown, nesting: number): boolean {
   if (!Array.isArray(value) || value.length === 0) return false;
   if (nesting > 0) return value.every((inner) => areCoordinates(inner, nesting - 1));
   const [east, north] = value as unknown[];
-  return typeof east === "number" && typeof north === "number" && Math.abs(east) <= 180 && Math.abs(north) <= 90;
+  return isNumber(east) && isNumber(north) && Math.abs(Number(east)) <= 180 && Math.abs(Number(north)) <= 90;
 }
 
 function isGeometry(value: unknown): value is Geometry {

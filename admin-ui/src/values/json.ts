@@ -1,6 +1,6 @@
 /** JSON in which integers beyond 2^53 stay exact. */
 
-import { decodeJson, encodeDocument } from "themis-js/json";
+import { decodeJson, encodeDocument, EXACT_DECIMALS } from "themis-js/json";
 
 export type JsonObject = Record<string, unknown>;
 
@@ -8,16 +8,21 @@ export function parse(text: string): unknown {
   return decodeJson(text);
 }
 
+/** Also keeps the fractions that a double would round, such as the nanoseconds of a point's time. */
+export function parseExactly(text: string): unknown {
+  return decodeJson(text, EXACT_DECIMALS);
+}
+
 export function stringify(value: unknown): string {
   return encodeDocument({ v: value }).slice('{"v":'.length, -1);
 }
 
 export function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return typeof value === "object" && value !== null && !Array.isArray(value) && !isNumber(value);
 }
 
 export function isNumber(value: unknown): value is number | bigint {
-  return typeof value === "number" || typeof value === "bigint";
+  return typeof value === "number" || typeof value === "bigint" || value instanceof Number;
 }
 
 /** Reads an own property, because a column may be named `constructor`. */

@@ -9,9 +9,15 @@ function rank(value: unknown): number {
   return typeof value === "string" ? 3 : 4;
 }
 
+/** Orders numbers that round to the same double. */
+function compareDigits(a: number | bigint, b: number | bigint): number {
+  const [left, right] = [String(a), String(b)];
+  return (Number(left > right) - Number(left < right)) * Math.sign(Number(a));
+}
+
 /** Orders values of any type: null, booleans, numbers, strings, then arrays and objects. */
 export function compare(a: unknown, b: unknown): number {
-  if (isNumber(a) && isNumber(b)) return Number(a > b) - Number(a < b);
+  if (isNumber(a) && isNumber(b)) return Number(a > b) - Number(a < b) || compareDigits(a, b);
   if (typeof a === "string" && typeof b === "string") return collator.compare(a, b);
   return rank(a) - rank(b) || collator.compare(stringify(a ?? null), stringify(b ?? null));
 }

@@ -9,7 +9,7 @@ import { closeCursor } from "@/api/rows";
 import { parameterValues, quoted, typedParameters } from "@/aql/text";
 import { notify } from "@/ui/notices";
 import { reveal } from "@/ui/Panel";
-import { parse } from "@/values/json";
+import { parseExactly } from "@/values/json";
 import { counted, duration } from "@/values/format";
 import { isInHistory, remember } from "./history";
 import { changeTab, openTab, type QueryDraft, removeTab, type Tab } from "./tabs";
@@ -80,7 +80,7 @@ async function runExclusively<T>(
 }
 
 function extended(before: Pick<Result, "submitted" | "rows" | "characters">, answer: string): Result {
-  const { query_id: id, results, cursor, extra } = parse(answer) as Api["QueryResult"];
+  const { query_id: id, results, cursor, extra } = parseExactly(answer) as Api["QueryResult"];
   return {
     ...before,
     id,

@@ -92,6 +92,16 @@ live("time series methods accept a positional namespace", async ({ client, names
   await assert.rejects(client.appendPoints(other, "cpu"), /points must be an iterable of rows/);
 });
 
+live("points that are nanoseconds apart are copied with their times", async ({ client }) => {
+  const time = ["1969-12-31T23:59:59.999999999Z", "2026-01-01T00:00:00.000000001Z", "2026-01-01T00:00:00.000000002Z"];
+  await client.appendPoints("ticks", { time, n: [1, 2, 3] });
+  const [found] = await client.queryPoints("ticks");
+  assert.deepEqual(found.time.map(String), ["-0.000001", "1767225600000.000001", "1767225600000.000002"]);
+  await client.appendPoints("copy", { time: found.time, ...found.values });
+  const [copy] = await client.queryPoints("copy", { unit: "ns" });
+  assert.deepEqual(copy.time_ns, ["-1", "1767225600000000001", "1767225600000000002"]);
+});
+
 live("vectorSearch accepts k and filter by position or by name", async ({ client }) => {
   for (const [n, lang] of ["en", "de", "de"].entries()) {
     await client.put("vector", "texts", `t${n}`, { n, lang, embedding: [1, n] });

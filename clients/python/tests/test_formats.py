@@ -164,7 +164,8 @@ def test_an_untyped_number_keeps_its_digits() -> None:
     with ThemisClient("http://fake", transport=transport) as db:
         document = pickle.loads(pickle.dumps(db.get("document", "wallets", "w")))
     assert type(document["short"]) is float
-    assert document["long"] == 7.0
+    assert float(document["long"]) == 7.0 < document["long"] == Decimal("7.000000000000000321")
+    assert len({document["long"], 7, Decimal("7.000000000000000321")}) == 2
     assert read_as(document["long"], Decimal) == Decimal("7.000000000000000321")
     assert encode_document({**document, "at": NOON}).startswith(body[:-1])
 

@@ -18,6 +18,7 @@ import pytest
 from clients.python.tests.conftest import Connect
 from clients.python.tests.scripted_queries import STATS
 from themis import EncodingError, QueryWarning
+from themis._codec.exact_float import parse_float
 from themis._codec.frame_documents import documents
 from themis.frames import FrameBuilder, to_arrow, to_pandas, to_polars
 from themis.testing import FakeTransport, Request, Response, json_response
@@ -193,6 +194,15 @@ def test_booleans_among_fractions_stay_booleans() -> None:
 def test_pairs_in_a_frame_stay_pairs() -> None:
     frame = pd.DataFrame({"n": [1], "way": [[(1, 2), (1, 3)]]})
     assert list(documents(frame)) == [{"n": 1, "way": [(1, 2), (1, 3)]}]
+
+
+def test_a_column_has_decimals_where_doubles_would_make_its_numbers_equal() -> None:
+    times, builder = ["1767225600000", "1767225600000.000001", "1767225600000.1"], FrameBuilder()
+    for at, time in enumerate(times):
+        builder.add([{"time": parse_float(time) if at else int(time), "far": parse_float(f"{at}.{'3' * 20}")}, {}])
+    assert builder.table()["time"].drop_null().to_pylist() == list(map(Decimal, times))
+    assert builder.table()["far"].type == pa.float64()
+    assert builder.to_pandas()["time"].nunique() == builder.to_polars()["time"].drop_nulls().n_unique() == 3
 
 
 def test_a_decimal_keeps_its_digits() -> None:

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import importlib.util
 import os
+import random
 import subprocess
 import sys
 from datetime import UTC, datetime, timedelta
+from decimal import Decimal
 from pathlib import Path
+from typing import Any
 from uuid import uuid4
 
 import pytest
@@ -230,6 +233,39 @@ def test_what_is_near_can_be_read_like_a_dict(endpoint: str, connect: Connect, n
     (found,) = client.vector_search([0.1, 0.2, 0.3], top_k=5, metadata_filter={"lang": "de"})
     assert (found["score"], found["doc"]["lang"]) == (pytest.approx(1), "de")
     assert dict(found) == {"uuid": found.uuid, "score": found.score, "urn": found.urn, "doc": found.doc, "key": "de"}
+
+
+@pytest.mark.parametrize(("unit", "digits"), [(None, 6), ("s", 9), ("us", 3)])
+def test_points_are_read_with_the_times_that_they_have(
+    endpoint: str, connect: Connect, namespace: str, unit: Any, digits: int
+) -> None:
+    client, chance, start = connect([endpoint], namespace=namespace), random.Random(digits), 1_767_225_600 * 10**9
+    spread = [chance.randrange(-(2**62), 2**62) // step * step for step in (1, 100, 1000, 10**6) for _ in range(10)]
+    times = sorted({-(2**63) + 1, -1, 0, 1, *range(start - 2, start + 3), start + 100_000, 2**63 - 2, *spread})
+    exact = [Decimal(time).scaleb(-digits) for time in times]
+    client.append_points("ticks", {"time": times, "n": list(range(len(times)))}, unit="ns")
+
+    (found,) = client.query_points("ticks", unit=unit)
+    rows = client.query("FOR p IN POINTS(ticks, null, null, null, {unit: @u}) RETURN p.time", u=unit or "ms")
+    client.append_points("copy", [found], unit=unit)
+
+    for read in found.time, rows:
+        assert [Decimal(str(time)) for time in read] == exact
+        assert sorted(set(read)) == read
+        assert [type(time) is int for time in read] == [time % 10**digits == 0 for time in times]
+    assert client.query_points("copy", unit="ns")[0].time == times
+    at = times.index(start + 1)
+    (one,) = client.query_points("ticks", start=found.time[at], end=found.time[at + 1], unit=unit)
+    text = "FOR p IN POINTS(ticks, @a, @b, null, {unit: @u}) RETURN p.n"
+    assert one.values["n"] == client.query(text, a=rows[at], b=rows[at + 1], u=unit or "ms") == [at]
+
+
+def test_a_decimal_in_a_point_is_a_number(endpoint: str, connect: Connect, namespace: str) -> None:
+    client = connect([endpoint], namespace=namespace)
+    columns = {"gb": ["1.25", "2.50", "NaN"], "calls": [str(2**62 + 1), "1", "0"], "far": ["1" + "0" * 30, "-Inf", "1"]}
+    client.append_points("usage", {"time": [1, 2, 3], **{name: map(Decimal, one) for name, one in columns.items()}})
+    (found,) = client.query_points("usage", aggregates=["sum", "max"])
+    assert [found.values[name] for name in ("gb_sum", "calls_sum", "far_max")] == [[3.75], [2**62 + 2], [1e30]]
 
 
 def test_nanoseconds_and_infinities_come_back_exactly(endpoint: str, connect: Connect, namespace: str) -> None:

@@ -21,6 +21,21 @@ cases:
       time: [1767225600000, 1767225660000]
       values: {usage: [1.5, 2.5], cores: [null, 9007199254740991], "on": [null, true], state: [null, busy]}
 
+- name: points-keep-the-precision-of-their-times
+  about: A time that is finer than a millisecond has a fraction, also before 1970, and is written back as it was read.
+  steps:
+  - call: append_points
+    args:
+      collection: cpu
+      tags: {host: a}
+      points: [{time: -0.25, n: 1}, {time: 0.001, n: 2}, {time: 1767225600000, n: 3}, {time: "2026-01-01T00:00:00.000123Z", n: 4}]
+    value: 4
+  - {call: append_points, args: {collection: cpu, tags: {host: a}, points: [{time: 1767225600000.123, n: 5}]}, value: 1}
+  - call: query_points
+    args: {collection: cpu}
+    value: [{tags: {host: a}, time: [-0.25, 0.001, 1767225600000, 1767225600000.123], values: {n: [1, 2, 3, 5]}}]
+  - {query: "FOR p IN POINTS(cpu, 0.001) RETURN p.time", rows: [0.001, 1767225600000, 1767225600000.123]}
+
 - name: points-go-to-the-series-whose-tags-they-have
   about: Tags are named once, and taken from each point.
   steps:

@@ -42,6 +42,7 @@ _APPENDS = [
         for wrong in ({"host": 1}, "a", False, {"_key": "a"})
     ],
     Case("appendPoints", 200, lambda _: call(_APPEND)),
+    Case("appendPoints", 200, lambda _: call(_with(time_fraction=[0, 0.000001]))),
     Case("appendPoints", 200, lambda _: call(_with(tags={}, time=[], values={}))),
     Case("appendPoints", 200, lambda _: call(_APPEND | {"collection": name(), "unit": "us"})),
     *[
@@ -52,6 +53,8 @@ _APPENDS = [
             _with(tags={"host": ["a"]}),
             _with(tags={"_key": "a"}),
             _with(time=[1]),
+            _with(time_fraction=[0.5]),
+            _with(time_fraction=[0.5, 1]),
             _with(time=[1, None]),
             _with(time=[1, "yesterday"]),
             _with(time=[1, 1e300]),

@@ -18,6 +18,7 @@ import type {
   ReadOptions,
   WriteOptions,
 } from "../core/options.js";
+import { decodeSeries } from "../operations/points.js";
 import {
   orExisting,
   untilConverted,
@@ -3947,7 +3948,7 @@ export class OperationMethods extends AdministrativeMethods {
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });
-    return [...response.series];
+    return decodeSeries(response.series);
   }
 
   /**

@@ -3076,6 +3076,9 @@ export interface SeriesToAppend {
   /** The time of each point. */
   readonly time: readonly unknown[];
 
+  /** What to add to each time, as in a series that was read. */
+  readonly time_fraction?: readonly number[];
+
   /**
    * For each field, an array with one value per time: numbers, strings or
    * booleans, and null for none.
@@ -3301,11 +3304,17 @@ export interface SeriesFound {
   /** The tags of the series. */
   readonly tags: Record<string, unknown>;
 
-  /** The time of each point, or the start of its window; ascending. */
+  /**
+   * The time of each point, or the start of its window; ascending. The SDKs add
+   * `time_fraction` to it, and keep all digits.
+   */
   readonly time: readonly number[];
 
   /** For each field, an array with one value per time, and null for none. */
   readonly values: Record<string, unknown>;
+
+  /** What each time has beyond the whole number in `time`, if any has more. */
+  readonly time_fraction?: readonly number[];
 
   /**
    * With the unit `ns`, the exact times as strings, because they overflow many

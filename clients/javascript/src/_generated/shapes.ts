@@ -690,6 +690,7 @@ export const isSeriesFound: Shape<SeriesFound> = record<SeriesFound>({
   tags: isObject,
   time: list(integer),
   values: isObject,
+  time_fraction: optional(list(number)),
   time_ns: optional(list(text)),
   infinite_fields: optional(list(text)),
 });

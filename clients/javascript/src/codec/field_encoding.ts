@@ -6,8 +6,8 @@
 
 import { EncodingError, ThemisError } from "../base/errors.js";
 import { typeTag } from "../base/validation.js";
-import { isDecimal, parseExactly } from "../values/exact_number.js";
-import { decodeJson, encodeDocument } from "../values/json.js";
+import { isDecimal } from "../values/exact_number.js";
+import { decodeJson, encodeDocument, EXACT_DECIMALS } from "../values/json.js";
 import { schemaMismatch } from "../values/schema.js";
 import { finerInstant } from "../values/time_values.js";
 import { isFields, keepPrecision, mapFields, revive, roundedNumbers } from "./field_decoding.js";
@@ -33,7 +33,7 @@ export function childPath(path: string, name: string): string {
 
 /** Parses JSON as a read does. */
 export function parseStored(json: string): Record<string, unknown> {
-  return decodeJson(json, { parse: parseExactly, within: null }) as Record<string, unknown>;
+  return decodeJson(json, EXACT_DECIMALS) as Record<string, unknown>;
 }
 
 /** What a schema makes of an encoded value once that has been stored. */

@@ -1,6 +1,6 @@
-/** Encodes time series points, given as rows or columns, into a few requests. */
+/** Encodes time series points, given as rows or columns, into a few requests, and decodes those that were read. */
 
-import type { TimeUnit } from "../_generated/models.js";
+import type { SeriesFound, TimeUnit } from "../_generated/models.js";
 import { isPointsAppended } from "../_generated/shapes.js";
 import { ConfigurationError } from "../base/errors.js";
 import { CALL_OPTIONS } from "../base/option_names.js";
@@ -8,16 +8,17 @@ import { checkName, checkOptionNames, invalidArgument } from "../base/validation
 import { invoke, namespaceOf } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
 import type { CallOptions, NamespaceOption } from "../core/options.js";
+import { type ExactNumber, parseExactly } from "../values/exact_number.js";
 
 // About 4 MiB.
 const VALUES_MAX = 250_000;
 const POINTS_MAX = 50_000;
 
 /** A timestamp: a Date, milliseconds since the epoch, or an ISO 8601 string. */
-export type Time = Date | number | bigint | string;
+export type Time = Date | number | bigint | string | ExactNumber;
 
-/** The value of one field of a point. */
-export type PointValue = number | bigint | string | boolean | null | undefined;
+/** The value of one field of a point. A decimal is stored as a double. */
+export type PointValue = number | bigint | Pick<number, "toFixed"> | string | boolean | null | undefined;
 
 /** A point: its time, and its fields. */
 export interface SeriesPoint {
@@ -68,6 +69,23 @@ export async function appendPoints(
     appended += reply.points;
   }
   return appended;
+}
+
+/** Adds the fractions of times to them. One that a double would round becomes an ExactNumber. */
+export function decodeSeries(found: readonly SeriesFound[]): SeriesFound[] {
+  return found.map(({ time_fraction: fractions, ...series }) =>
+    fractions === undefined
+      ? series
+      : { ...series, time: series.time.map((whole, at) => addFraction(whole, fractions[at] ?? 0)) },
+  );
+}
+
+function addFraction(whole: number, fraction: number): number {
+  if (fraction === 0) {
+    return whole;
+  }
+  const [integer, part] = whole < 0 ? [`-${String(-whole - 1)}`, 1 - fraction] : [String(whole), fraction];
+  return parseExactly(integer + part.toFixed(9).slice(1).replace(/0+$/, "")) as number;
 }
 
 function rowsOf(points: Iterable<SeriesPoint> | PointColumns): Rows {

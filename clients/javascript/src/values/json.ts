@@ -285,6 +285,9 @@ function checkNumber(value: number): void {
 /** Keeps decimals as their source text, for a value that will be encoded again. */
 export const RAW_DECIMALS: DecimalDecoding = { parse: (text) => new RawJson(text), within: null };
 
+/** Keeps the digits of a number that a double would round, as an ExactNumber. */
+export const EXACT_DECIMALS: DecimalDecoding = { parse: parseExactly, within: null };
+
 const LONG_DIGITS = /\d{16}/;
 
 /**

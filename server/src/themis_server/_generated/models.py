@@ -2762,6 +2762,9 @@ class SeriesToAppend(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     time: list[msgspec.Raw]
     """The time of each point."""
 
+    time_fraction: list[Annotated[float, msgspec.Meta(ge=0)]] | msgspec.UnsetType = msgspec.UNSET
+    """What to add to each time, as in a series that was read."""
+
     values: msgspec.Raw
     """For each field, an array with one value per time: numbers, strings or booleans, and null for none."""
 
@@ -2976,10 +2979,15 @@ class SeriesFound(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """The tags of the series."""
 
     time: list[int]
-    """The time of each point, or the start of its window; ascending."""
+    """The time of each point, or the start of its window; ascending. The SDKs add `time_fraction` to it, and keep
+    all digits.
+    """
 
     values: msgspec.Raw
     """For each field, an array with one value per time, and null for none."""
+
+    time_fraction: list[float] | None = None
+    """What each time has beyond the whole number in `time`, if any has more."""
 
     time_ns: list[str] | None = None
     """With the unit `ns`, the exact times as strings, because they overflow many JSON parsers; `time` then has

@@ -394,6 +394,7 @@ class SeriesPoints(msgspec.Struct, frozen=True):
     tags: dict[str, Any]
     time: list[int]
     values: dict[str, list[Any]]
+    time_fraction: list[float] | None = None
     time_ns: list[str] | None = None
     infinite_fields: tuple[str, ...] = ()
 

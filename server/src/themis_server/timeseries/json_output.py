@@ -39,7 +39,12 @@ def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:
     """Return the timestamp members. Nanoseconds exceed 2^53, which many JSON parsers round, so they are strings."""
     if unit == "ns":
         return _times(times, "ms") | {"time_ns": orjson.Fragment(orjson.dumps(list(map(str, times.tolist()))))}
-    return {"time": orjson.Fragment(orjson.dumps(times // NANOSECONDS[unit], option=_NUMPY))}
+    factor = NANOSECONDS[unit]
+    whole = times // factor
+    members = (
+        {"time": whole, "time_fraction": rest / factor} if (rest := times - whole * factor).any() else {"time": whole}
+    )
+    return {name: orjson.Fragment(orjson.dumps(column, option=_NUMPY)) for name, column in members.items()}
 
 
 def _has_infinity(column: Column) -> bool:

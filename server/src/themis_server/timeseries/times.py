@@ -5,7 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
+from decimal import Decimal
 from typing import Any, Final, Literal
+
+from themis_server.storage import exact_json
 
 Unit = Literal["s", "ms", "us", "ns"]
 
@@ -38,6 +41,14 @@ def nanoseconds(times: Sequence[Any], unit: Unit) -> list[int]:
     return [_parse_time(time, unit, index) for index, time in enumerate(times)]
 
 
+def with_fractions(times: Sequence[Any], fractions: Sequence[float], unit: Unit) -> list[int]:
+    """Return the nanoseconds of times that each have a further fraction of a unit; raises `InvalidTime`."""
+    if len(fractions) != len(times):
+        raise InvalidTime(f"time_fraction has {len(fractions)} values for {len(times)} times")
+    pairs = zip(nanoseconds(times, unit), fractions, strict=True)
+    return [time + round(fraction * NANOSECONDS[unit]) for time, fraction in pairs]
+
+
 def parse_query_time(time: Any, unit: Unit, now_ms: int) -> int:
     """Parse a query bound, which may be relative (`-1h`: an hour ago), to nanoseconds; raises `InvalidTime`."""
     if isinstance(time, str) and (ago := _AGO.fullmatch(time)):
@@ -53,9 +64,9 @@ def iso_text(time: int) -> str:
 def _parse_time(time: Any, unit: Unit, index: int) -> int:
     if type(time) is int:
         found = time * NANOSECONDS[unit]
-    elif type(time) is float and abs(time) < TIME_MAX:
-        # A float of seconds or milliseconds is only accurate to microseconds.
-        found = round(time) if unit == "ns" else round(time * (NANOSECONDS[unit] // 1000)) * 1000
+    elif isinstance(time, float) and abs(time) < TIME_MAX:
+        # By its digits: a double has too few for the nanoseconds of today.
+        found = round(Decimal(exact_json.encode(time).decode()) * NANOSECONDS[unit]) if time else 0
     elif type(time) is str:
         found = _parse_iso(time, index)
     else:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import operator
+from collections.abc import Callable
 from decimal import Decimal
-from typing import Final, Self
+from typing import Any, Final, Self
 
 __all__ = ["ExactFloat", "parse_float"]
 
@@ -11,10 +13,30 @@ _EXACT_CHARS_MAX: Final = 16
 """A double holds any 15 digits; one more character is the point."""
 
 
+def _by_digits(compare: Callable[[Any, Any], bool]) -> Callable[[float, object], Any]:
+    def method(self: float, other: object) -> Any:
+        if isinstance(other, float):
+            is_tie = float(self) == float(other)
+            return compare(Decimal(str(self)), Decimal(str(other))) if is_tie else compare(float(self), float(other))
+        return compare(Decimal(str(self)), other) if isinstance(other, int | Decimal) else NotImplemented
+
+    return method
+
+
 class ExactFloat(float):
-    """A float that remembers its digits, for `str`, for `read_as`, and for when it is written back."""
+    """A float that remembers its digits, for comparisons, `str`, `read_as`, and for when it is written back."""
 
     _digits: str
+
+    __eq__ = _by_digits(operator.eq)
+    __ne__ = _by_digits(operator.ne)
+    __lt__ = _by_digits(operator.lt)
+    __le__ = _by_digits(operator.le)
+    __gt__ = _by_digits(operator.gt)
+    __ge__ = _by_digits(operator.ge)
+
+    def __hash__(self) -> int:
+        return hash(Decimal(self._digits))
 
     def __new__(cls, digits: str | float) -> Self:
         """Parse the text of a number."""

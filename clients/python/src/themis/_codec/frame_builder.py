@@ -7,6 +7,7 @@ no common type, such as numbers and strings, holds the JSON of each.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from decimal import Decimal
 from importlib import import_module
 from itertools import chain
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, cast
@@ -14,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, TypeAlias, ca
 import msgspec
 
 from themis._codec.arrow_fields import JSON, metadata_of
+from themis._codec.exact_float import ExactFloat
 from themis._codec.json_codec import encode_json
 from themis.errors import EncodingError
 
@@ -58,11 +60,24 @@ class _Chunk(NamedTuple):
 
     array: Any
     is_json: bool = False
+    unrounded: list[Any] | None = None
+    """The values, if the doubles of the array round some."""
 
     def values(self) -> Iterator[Any]:
         """The values as Python objects."""
-        values = self.array.to_pylist()
+        values = self.unrounded or self.array.to_pylist()
         return (None if text is None else _decode(text) for text in values) if self.is_json else iter(values)
+
+
+def _as_decimals(chunks: Sequence[_Chunk]) -> list[Decimal | None] | None:
+    """Return a column of numbers as decimals if doubles would make different ones equal, as the times of points."""
+    values = [value for chunk in chunks for value in chunk.values()]
+    numbers = [value for value in values if value is not None]
+    if not {int, float, ExactFloat}.issuperset(map(type, numbers)) or len(set(map(float, numbers))) == len(
+        set(numbers)
+    ):
+        return None
+    return [None if value is None else Decimal(str(value)) for value in values]
 
 
 class FrameBuilder:
@@ -90,7 +105,7 @@ class FrameBuilder:
         fields: list[Any] = []
         arrays: list[Any] = []
         for name, chunks in self._columns():
-            array, is_json = self._joined(chunks)
+            array, is_json, _ = self._joined(chunks)
             fields.append(self._pyarrow.field(name, array.type, metadata=_AS_JSON if is_json else None))
             arrays.append(array)
         return cast("pyarrow.Table", self._pyarrow.table(arrays, schema=self._pyarrow.schema(fields)))
@@ -98,7 +113,7 @@ class FrameBuilder:
     def to_pandas(self) -> pandas.DataFrame:
         """Return the rows as a pandas DataFrame."""
         library = load("pandas")
-        columns = {name: self._series(library, *self._joined(chunks)) for name, chunks in self._columns()}
+        columns = {name: self._series(library, self._joined(chunks)) for name, chunks in self._columns()}
         return cast("pandas.DataFrame", library.DataFrame(columns, copy=True))
 
     def to_polars(self) -> polars.DataFrame:
@@ -123,6 +138,8 @@ class FrameBuilder:
 
     def _joined(self, chunks: list[_Chunk]) -> _Chunk:
         """The values of a column as one array, of a type that all of them have."""
+        if any(chunk.unrounded for chunk in chunks) and (decimals := _as_decimals(chunks)) is not None:
+            chunks = [self._chunk(decimals)]
         null = self._pyarrow.null()
         kinds = {(chunk.array.type, chunk.is_json) for chunk in chunks if chunk.array.type != null}
         if len(kinds) <= 1:
@@ -139,14 +156,16 @@ class FrameBuilder:
         if array is not None and _has_coerced_boolean(self._pyarrow, array.type, values):
             array = None
         if array is not None and not (self._for_pandas and self._pyarrow.types.is_nested(array.type)):
-            return _Chunk(array)
+            is_rounded = self._pyarrow.types.is_floating(array.type) and ExactFloat in map(type, values)
+            return _Chunk(array, unrounded=values if is_rounded else None)
         texts = [None if value is None else encode_json(value).decode() for value in values]
         return _Chunk(self._pyarrow.array(texts, self._pyarrow.string()), is_json=True)
 
-    def _series(self, library: Any, array: Any, is_json: bool) -> Any:
+    def _series(self, library: Any, chunk: _Chunk) -> Any:
+        array, is_json, _ = chunk
         types = self._pyarrow.types
         if is_json:
-            return library.Series(list(_Chunk(array, is_json).values()), dtype=object)
+            return library.Series(list(chunk.values()), dtype=object)
         if array.null_count and types.is_integer(array.type):
             # As floats, which pandas makes of them otherwise, they lose digits beyond 2^53.
             return array.to_pandas(types_mapper={array.type: library.Int64Dtype()}.get)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
+from decimal import Context, Decimal
 from math import inf
 from typing import Any, Final, TypeAlias, cast
 
 from themis._codec.arrays import as_builtin
+from themis._codec.exact_float import parse_float
 from themis._core.core import Core
 from themis._core.flow import Flow
 from themis._core.options import check_name
@@ -30,6 +32,7 @@ _NANOSECONDS: Final[dict[str, int]] = {"s": 10**9, "ms": 10**6, "us": 1000, "ns"
 _VALUES_MAX: Final = 250_000
 """Values per request, including timestamps: about 4 MiB."""
 _POINTS_MAX: Final = 50_000
+_TIME_DIGITS_MAX: Final = 19
 _INFINITIES: Final = {inf: "Infinity", -inf: "-Infinity"}
 
 _Columns: TypeAlias = dict[str, list[Any]]
@@ -158,11 +161,22 @@ def _requests(
             if portion and (values + size > _VALUES_MAX or points + len(subset) > _POINTS_MAX):
                 yield portion
                 portion, points, values = [], 0, 0
-            cut = {name: column[start : start + step] for name, column in columns.items()}
+            cut = {name: _without_decimals(column[start : start + step]) for name, column in columns.items()}
             portion.append(_encode_series(tags, subset, cut))
             points, values = points + len(subset), values + size
     if portion:
         yield portion
+
+
+def _without_decimals(column: list[Any]) -> list[Any]:
+    """Points hold doubles and 64-bit integers, and also the NaN and infinities that a document's decimal cannot be."""
+    if not any(issubclass(kind, Decimal) for kind in set(map(type, column))):
+        return column
+    return [_as_number(value) if isinstance(value, Decimal) else value for value in column]
+
+
+def _as_number(value: Decimal) -> float:
+    return int(value) if value.as_tuple().exponent == 0 and -(2**63) <= value < 2**63 else float(value)
 
 
 def _encode_series(tags: dict[str, str], times: list[Any], columns: _Columns) -> SeriesToAppend:
@@ -180,11 +194,11 @@ def _is_infinite(value: object) -> bool:
 
 
 def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
-    """Decode the values that JSON carries as strings: nanosecond timestamps and infinities."""
+    """Decode what the numbers of JSON cannot carry: the last digits of times, and infinities."""
     return [
         SeriesFound(
             tags=series.tags,
-            time=series.time if series.time_ns is None else list(map(int, series.time_ns)),
+            time=_decode_times(series),
             values=series.values
             | {
                 name: [float(value) if value in _INFINITIES.values() else value for value in series.values[name]]
@@ -192,6 +206,18 @@ def decode_series(found: list[SeriesFound]) -> list[SeriesFound]:
             },
         )
         for series in found
+    ]
+
+
+def _decode_times(series: SeriesFound) -> list[float]:
+    if series.time_ns is not None:
+        return list(map(int, series.time_ns))
+    if series.time_fraction is None:
+        return series.time
+    add = Context(prec=_TIME_DIGITS_MAX).add  # the program's own context may round
+    return [
+        parse_float(f"{add(int(whole), Decimal(repr(fraction))):f}") if fraction else whole
+        for whole, fraction in zip(series.time, series.time_fraction, strict=True)
     ]
 
 

@@ -19,12 +19,13 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.downsampling import Downsampler
-from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.executor import AGGREGATES_MAX, FIELDS_MAX, SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.writer import PointWriter, SamplesInput, SeriesInput
+from themis_server.storage.exact_json import parse_float
 from themis_server.timeseries.json_input import InvalidValues, parse_points, parse_samples, with_infinities
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.tags import TAGS_MAX
-from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN, InvalidTime, Unit, parse_query_time, with_fractions
 from themis_server.worker.processes.offload import OffloadLimitError, offload
 
 _POINTS_MAX: Final = 100_000
@@ -32,19 +33,19 @@ _INLINE_POINTS_MAX: Final = 20_000
 _INLINE_BYTES_MAX: Final = 1 << 20
 _INLINE_MEMBERS_MAX: Final = 300_000
 """A body with more arrays, objects and members is checked in a helper process before the event loop decodes it."""
-_FIELDS_MAX: Final = 1000
+_INLINE_FIELDS_MAX: Final = 1000
 _SLICE: Final = 500
 """Yield to the event loop after this many series."""
 _SLICE_OF_SAMPLES: Final = 2000
 """The equivalent for series with one point each."""
 
 _append: Final = msgspec.json.Decoder(AppendBody[msgspec.Raw])
-_append_series: Final = msgspec.json.Decoder(AppendBody[list[SeriesBody[msgspec.Raw]]])
+_append_series: Final = msgspec.json.Decoder(AppendBody[list[SeriesBody[msgspec.Raw]]], float_hook=parse_float)
 _append_typed: Final = msgspec.json.Decoder(AppendBody[list[SeriesBody[dict[str, str]]]])
 _tags: Final = msgspec.json.Decoder(dict[str, str] | None).decode
 _NO_TAGS: Final = msgspec.Raw(b"{}")
-_query: Final = msgspec.json.Decoder(QueryBody)
-_downsample: Final = msgspec.json.Decoder(DownsampleBody)
+_query: Final = msgspec.json.Decoder(QueryBody, float_hook=parse_float)
+_downsample: Final = msgspec.json.Decoder(DownsampleBody, float_hook=parse_float)
 
 
 class TimeSeriesHandlers:
@@ -101,7 +102,7 @@ class TimeSeriesHandlers:
         for number, item in enumerate(body.series):
             if number % _SLICE == _SLICE - 1:
                 await asyncio.sleep(0)
-            if len(item.values) > _FIELDS_MAX or len(item.time) > _INLINE_POINTS_MAX:
+            if len(item.values) > _INLINE_FIELDS_MAX or len(item.time) > _INLINE_POINTS_MAX:
                 found.append(await asyncio.to_thread(_parse_series, item, number, body.unit))
             else:
                 found.append(_parse_series(item, number, body.unit))
@@ -117,9 +118,9 @@ class TimeSeriesHandlers:
             tags={name: (wanted,) if isinstance(wanted, str) else wanted for name, wanted in body.tags.items()},
             start=self._time(body.start, "from", body.unit, TIME_MIN),
             end=self._time(body.end, "to", body.unit, TIME_MAX),
-            fields=_optional_list(body.fields, "/fields", _FIELDS_MAX),
+            fields=_optional_list(body.fields, "/fields", FIELDS_MAX),
             every=None if body.every is msgspec.UNSET else body.every,
-            aggregates=_optional_list(body.aggregates, "/aggregates", 20),
+            aggregates=_optional_list(body.aggregates, "/aggregates", AGGREGATES_MAX),
             fill=body.fill,
             by=None if body.by is msgspec.UNSET else tuple(body.by),
             zone=body.zone,
@@ -178,7 +179,10 @@ def _parse_series(item: SeriesBody[msgspec.Raw], number: int, unit: Unit) -> Ser
     """Convert one series of a request for the gateway; raises invalid_body with the location."""
     try:
         columns = with_infinities(item.values, item.infinite_fields) if item.infinite_fields else item.values
-        return SeriesInput(_tags(_or(item.tags, _NO_TAGS)) or {}, parse_points(item.time, unit, columns))
+        times = item.time
+        if item.time_fraction is not None:
+            times, unit = with_fractions(times, item.time_fraction, unit), "ns"
+        return SeriesInput(_tags(_or(item.tags, _NO_TAGS)) or {}, parse_points(times, unit, columns))
     except InvalidTime as error:
         raise _invalid_body(str(error), f"/series/{number}/time/{error.index}") from None
     except InvalidValues as error:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
+from decimal import Decimal
 from itertools import chain, count, repeat
 from typing import Any, Final, TypeAlias
 
@@ -65,8 +66,9 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
 
     Times are milliseconds or date strings; null means unbounded. `tags` selects series: each value is a string or an
     array of alternatives. `windows` may have `every`, `aggregates`, `fields`, `by`, `fill`, `zone` and `unit`, as in
-    the SDKs' `query_points`. Points are grouped by series and sorted by time. A tag with the name of a field gets a
-    suffix (`user_1`), as does a tag or field called `time`. An infinite value is null, with a warning.
+    the SDKs' `query_points`. Points are grouped by series and sorted by `time`, which is in milliseconds, with a
+    fraction if it is finer. A tag with the name of a field gets a suffix (`user_1`), as does a tag or field called
+    `time`. An infinite value is null, with a warning.
     """
     if (pages := _pages(run, False, (), collection, start, end, tags, windows)) is None:
         return None
@@ -158,8 +160,7 @@ class _RowBuilder:
             labels = {self._tag_names.get(name, name): value for name, value in series.tags.items()}
             names = [*[self._field_names.get(name, name) for name in fields], "time"]
             columns = [values.get(name) or repeat(None, len(series.time)) for name in fields]
-            times = series.time if series.time_ns is None else map(int, series.time_ns)
-            for row in zip(*columns, times, strict=True):
+            for row in zip(*columns, _times(series), strict=True):
                 yield labels | dict(zip(names, row, strict=True))
 
     def _attributes(self) -> dict[tuple[str, str], str]:
@@ -175,6 +176,17 @@ class _RowBuilder:
                 self._run.warn(Number.NUMBER_OUT_OF_RANGE, detail)
             values[name] = [None if value in ("Infinity", "-Infinity") else value for value in values[name]]
         return values
+
+
+def _times(series: SeriesPoints) -> Iterable[float]:
+    if series.time_ns is not None:
+        return map(int, series.time_ns)
+    if series.time_fraction is None:
+        return series.time
+    return [
+        exact_json.parse_float(f"{whole + Decimal(repr(fraction)):f}") if fraction else whole
+        for whole, fraction in zip(series.time, series.time_fraction, strict=True)
+    ]
 
 
 def _identity(series: SeriesPoints) -> str:

@@ -41,7 +41,7 @@ class AsyncPointsMethods(AsyncMethods):
             collection: A collection of model timeseries.
             points: Rows, `[{"time": ..., "usage": ...}]`, or columns, `{"time": [...], "usage": [...]}`, or whole
                 series as `query_points` returns them. A time is a datetime (UTC if naive), milliseconds since 1970,
-                or an ISO 8601 string. Values are numbers, strings or booleans, or None if missing.
+                or an ISO 8601 string. Values are numbers (also `Decimal`), strings or booleans, or None if missing.
             tags: The tags that identify the series, or the names of the point attributes that hold them.
             unit: The unit of numeric times: s, ms (the default), us or ns.
             namespace: The namespace; by default the client's.

@@ -3,6 +3,7 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.core.Core;
+import dev.themisdb.client.core.PointsFlows;
 import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.AccessTokenCreated;
@@ -540,7 +541,7 @@ public sealed interface OperationCalls permits ThemisClient {
     request.member("zone", arguments.zone(), null);
     request.member("unit", arguments.unit(), null);
     request.namespace();
-    return run(() -> request.send(core(), PointsFound.class, PointsFound::series));
+    return run(() -> request.send(core(), PointsFound.class, PointsFlows::decode));
   }
 
   /**

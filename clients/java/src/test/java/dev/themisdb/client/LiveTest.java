@@ -138,6 +138,19 @@ class LiveTest {
   }
 
   @Test
+  void pointsThatAreNanosecondsApartAreCopiedWithTheirTimes() {
+    var start = java.time.Instant.parse("2026-01-01T00:00:00Z");
+    var times = List.of(java.time.Instant.EPOCH, start.plusNanos(1), start.plusNanos(2));
+    var values = List.of(1, 2, 3);
+    client.appendPoints("ticks", Map.of(), Map.of("time", times, "n", values));
+    var found = client.queryPoints("ticks").get(0);
+    assertEquals("[0, 1767225600000.000001, 1767225600000.000002]", found.time().toString());
+    assertEquals(0L, found.time().get(0));
+    client.appendPoints("copy", Map.of(), Map.of("time", found.time(), "n", values));
+    assertEquals(List.of(found), client.queryPoints("copy"));
+  }
+
+  @Test
   void pointsAcceptNamespaceArgument() {
     String other = namespace + "-metrics";
     client.appendPoints(other, "cpu", Map.of("host", "a"), List.of(Map.of("time", 1, "n", 1)));

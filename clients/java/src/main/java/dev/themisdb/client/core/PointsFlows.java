@@ -4,7 +4,10 @@ import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PointsAppended;
+import dev.themisdb.client.generated.PointsFound;
+import dev.themisdb.client.generated.SeriesFound;
 import java.lang.reflect.Array;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes time series points, given as rows or columns, into a few requests. */
+/** Encodes time series points into a few requests, and decodes those that were read. */
 public final class PointsFlows {
 
   private static final String TIME = "time";
@@ -105,6 +108,33 @@ public final class PointsFlows {
     }
     times.replaceAll(Json::formatTemporal);
     return send(core, collection, chunks(List.of(new Series(tags, times, values))), 0, options);
+  }
+
+  /**
+   * Adds the fractions of times to them.
+   *
+   * @param found a response
+   * @return its series, whose times are each a {@code Long} or, with a fraction, a {@code
+   *     BigDecimal}
+   */
+  public static List<SeriesFound> decode(PointsFound found) {
+    return found.series().stream().map(PointsFlows::withFractions).toList();
+  }
+
+  private static SeriesFound withFractions(SeriesFound series) {
+    List<Double> fractions = series.timeFraction();
+    List<Number> times = new ArrayList<>(series.time().size());
+    for (Number time : series.time()) {
+      double fraction = fractions == null ? 0 : fractions.get(times.size());
+      if (fraction == 0) {
+        times.add(time.longValue());
+      } else {
+        BigDecimal whole = BigDecimal.valueOf(time.longValue());
+        times.add(whole.add(BigDecimal.valueOf(fraction)).stripTrailingZeros());
+      }
+    }
+    return new SeriesFound(
+        series.tags(), times, series.values(), null, series.timeNs(), series.infiniteFields());
   }
 
   private static List<Object> members(String name, @Nullable Object column) {

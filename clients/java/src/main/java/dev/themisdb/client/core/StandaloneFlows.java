@@ -240,7 +240,7 @@ public final class StandaloneFlows<T> {
   /** Reads series; a missing collection has none. */
   public Step<List<SeriesFound>> queryPoints(QueryPointsOptions options) {
     return list(
-        CollectionRequests.queryPoints(name, options), PointsFound.class, PointsFound::series);
+        CollectionRequests.queryPoints(name, options), PointsFound.class, PointsFlows::decode);
   }
 
   private void checkCollection(@Nullable String given) {

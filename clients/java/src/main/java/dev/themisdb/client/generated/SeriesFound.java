@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Points of one series, in columns.
  *
  * @param tags the tags of the series
- * @param time the time of each point, or the start of its window; ascending
+ * @param time the time of each point, or the start of its window; ascending. The SDKs add {@code
+ *     time_fraction} to it, and keep all digits
  * @param values for each field, an array with one value per time, and null for none
+ * @param timeFraction what each time has beyond the whole number in {@code time}, if any has more;
+ *     null if absent
  * @param timeNs with the unit {@code ns}, the exact times as strings, because they overflow many
  *     JSON parsers; {@code time} then has milliseconds. The Python SDK puts them into {@code time}
  *     as integers; null if absent
@@ -27,16 +30,20 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SeriesFound(
     @JsonProperty(value = "tags", required = true) ObjectNode tags,
-    @JsonProperty(value = "time", required = true) List<Long> time,
+    @JsonProperty(value = "time", required = true) List<Number> time,
     @JsonProperty(value = "values", required = true) ObjectNode values,
+    @JsonProperty("time_fraction") @Nullable List<Double> timeFraction,
     @JsonProperty("time_ns") @Nullable List<String> timeNs,
     @JsonProperty("infinite_fields") @Nullable List<String> infiniteFields) {
   /**
    * Validates required fields and copies lists.
    *
    * @param tags the tags of the series
-   * @param time the time of each point, or the start of its window; ascending
+   * @param time the time of each point, or the start of its window; ascending. The SDKs add {@code
+   *     time_fraction} to it, and keep all digits
    * @param values for each field, an array with one value per time, and null for none
+   * @param timeFraction what each time has beyond the whole number in {@code time}, if any has
+   *     more; null if absent
    * @param timeNs with the unit {@code ns}, the exact times as strings, because they overflow many
    *     JSON parsers; {@code time} then has milliseconds. The Python SDK puts them into {@code
    *     time} as integers; null if absent
@@ -48,6 +55,7 @@ public record SeriesFound(
     Objects.requireNonNull(tags, "tags");
     time = List.copyOf(time);
     Objects.requireNonNull(values, "values");
+    timeFraction = timeFraction == null ? null : List.copyOf(timeFraction);
     timeNs = timeNs == null ? null : List.copyOf(timeNs);
     infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
   }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tags the tags that identify the series. Default: the series without tags; null if absent
  * @param time the time of each point
+ * @param timeFraction what to add to each time, as in a series that was read; null if absent
  * @param values for each field, an array with one value per time: numbers, strings or booleans, and
  *     null for none
  * @param infiniteFields the fields in which the strings {@code Infinity} and {@code -Infinity}
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record SeriesToAppend(
     @Nullable ObjectNode tags,
     List<JsonNode> time,
+    @JsonProperty("time_fraction") @Nullable List<Double> timeFraction,
     ObjectNode values,
     @JsonProperty("infinite_fields") @Nullable List<String> infiniteFields) {
   /**
@@ -31,6 +33,7 @@ public record SeriesToAppend(
    *
    * @param tags the tags that identify the series. Default: the series without tags; null if absent
    * @param time the time of each point
+   * @param timeFraction what to add to each time, as in a series that was read; null if absent
    * @param values for each field, an array with one value per time: numbers, strings or booleans,
    *     and null for none
    * @param infiniteFields the fields in which the strings {@code Infinity} and {@code -Infinity}
@@ -38,6 +41,7 @@ public record SeriesToAppend(
    */
   public SeriesToAppend {
     time = List.copyOf(time);
+    timeFraction = timeFraction == null ? null : List.copyOf(timeFraction);
     Objects.requireNonNull(values, "values");
     infiniteFields = infiniteFields == null ? null : List.copyOf(infiniteFields);
   }
