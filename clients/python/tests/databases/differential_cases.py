@@ -91,7 +91,7 @@ POSTGRES_TYPES = [
         "time_of_day", "time", [time(), time(8, 30), time(8, 30, 0, 500_000)], lambda random: fine(random).time()
     ),
     ColumnType("zoned_time", "timetz", ["10:00:00+05", "09:00:00+00", "10:00:00+00"], named=ORDER),
-    ColumnType("months", "interval", ["P1M", "P30D", "P1Y", "PT5H"], named=BOTH),
+    ColumnType("months", "interval", ["P1M", "P30D", "P1Y", "PT5H", "360 days", "-1 mon +2 days"]),
     ColumnType("flag", "boolean", [True, False]),
     ColumnType("small", "smallint", [0, -32768], integer),
     ColumnType("big", "bigint", INTEGERS, integer),

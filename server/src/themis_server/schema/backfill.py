@@ -14,6 +14,7 @@ import orjson
 
 from themis_server.schema.generated import UUID, generate_attributes, sequence_of
 from themis_server.schema.sql_types import cast_attributes, declared_types
+from themis_server.storage import exact_json
 
 
 class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -36,7 +37,7 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
         constants = {name: value for name, value in defaults.items() if value is not None}
         constants |= generate_attributes(kinds, dict.fromkeys(distinct), now_ms)
         constants |= cast_attributes(declared_types(schema), constants)
-        return Backfill(now_ms, msgspec.json.encode(constants).decode(), distinct)
+        return Backfill(now_ms, exact_json.encode(constants).decode(), distinct)
 
     @property
     def values(self) -> Mapping[str, Any]:

@@ -78,7 +78,7 @@ def value_in_key(kind: str, text: str) -> str | int | None:
 
 def with_values(document: bytes, values: Mapping[str, Any]) -> bytes:
     """Return the JSON of an object with some members set. The values of the others stay byte for byte."""
-    return msgspec.json.encode({**_decode_shallow(document), **values})
+    return exact_json.encode({**_decode_shallow(document), **values})
 
 
 def with_additions(document: bytes, parsed: Any, filled: Any) -> bytes:

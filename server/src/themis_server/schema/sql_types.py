@@ -1,7 +1,8 @@
 """The SQL types that a schema can give to top-level attributes, so that each value has one spelling.
 
-Writes and the other operand of a comparison go through the same cast, which loses nothing and is idempotent. A value
-that it cannot read stays as it is. A time without a zone counts as UTC, as in AQL's date functions.
+Writes and the other operand of a comparison go through the same cast, which loses nothing and is idempotent. A string
+that it cannot read stays as it is, and a write refuses it. Only writes round to a declared precision.
+A time without a zone counts as UTC, as in AQL's date functions.
 """
 
 from __future__ import annotations
@@ -9,11 +10,23 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
+from decimal import Decimal
 from functools import lru_cache, partial
 from typing import Any, Final
+from uuid import UUID
 
-from themis_server.schema.durations import duration_seconds
+from themis_server.schema.intervals import interval_seconds
+from themis_server.schema.precision import (
+    FORMS,
+    NUMERIC,
+    json_number,
+    overflows,
+    parse_declaration,
+    round_number,
+    rounded,
+)
 from themis_server.schema.subschemas import InvalidSchema, pointer_of, subschemas
+from themis_server.storage import exact_json
 
 KEYWORD: Final = "x-themis-type"
 TEMPORAL: Final = ("date", "timestamp", "timestamptz", "datetime")
@@ -29,13 +42,23 @@ _TIME: Final = re.compile(
     r"(?:[T ](\d\d:\d\d(?::\d\d)?)(?:(?<=:\d\d:\d\d)\.(\d{1,9}))?([Zz]|[+-]\d\d(?::?\d\d)?)?)?",
     re.ASCII,
 )
-_CLOCK: Final = re.compile(r"(-?)(\d{1,9}):([0-5]\d):([0-5]\d(?:\.\d{1,9})?)", re.ASCII)
+_BEYOND_CALENDAR: Final = re.compile(r"-?infinity|[+-]\d{6,7}-\d\d-\d\d(?:T[\d:.]+Z?)?", re.ASCII)
+_TIME_OF_DAY: Final = re.compile(
+    r" *T?(\d\d?):([0-5]?\d)(?::((?:[0-5]?\d|60)(?:\.\d{0,18})?))? *(?:([AP])M *)?(?:Z|UTC|[+-]\d\d?(?::?\d\d)?)? *",
+    re.ASCII | re.IGNORECASE,
+)
+"""PostgreSQL ignores the zone too."""
+_COMPACT_TIME_OF_DAY: Final = re.compile(r"T?(\d\d)([0-5]\d)([0-5]\d(?:\.\d{1,18})?)?()", re.ASCII)
+_IS_UUID: Final = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}").fullmatch
+_ANY_UUID: Final = re.compile(r"(\{)?[0-9a-fA-F]{4}(?:-?[0-9a-fA-F]{4}){7}(?(1)\})")
+_SCALE_MAX: Final = 9
+_NOON: Final = 12
+_DAY_S: Final = 86_400
 _TIME_LENGTH_MAX: Final = 35
 _MILLISECOND_BOUND: Final = re.compile(rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3}}0", re.ASCII)
 """What `query.filters.instants` puts before all instants of a millisecond."""
 _FINER_BOUND: Final = re.compile(rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3,9}}[:\[]", re.ASCII)
 """Its other bounds, which are no times."""
-_CALENDAR_UNITS: Final = re.compile(r"[^T]*[YM]")
 _MIDNIGHT: Final = "T00:00:00.000"
 _EPOCH: Final = datetime(1970, 1, 1)
 
@@ -65,35 +88,146 @@ def _respelled(sql_type: str, text: str) -> str:
     return local if sql_type == "timestamp" else f"{local}Z"
 
 
-def _cast_interval(text: str) -> str | float:
-    """Months and years have no fixed length."""
-    iso = clock.expand(r"\1PT\2H\3M\4S") if (clock := _CLOCK.fullmatch(text)) else text
-    if _CALENDAR_UNITS.match(iso) or (seconds := duration_seconds(iso)) is None:
+def _cast_interval(text: str) -> Any:
+    return text if (seconds := interval_seconds(text)) is None else json_number(rounded(seconds, _SCALE_MAX))
+
+
+def _seconds_of_day(text: str) -> Decimal | None:
+    if (parts := _TIME_OF_DAY.fullmatch(text) or _COMPACT_TIME_OF_DAY.fullmatch(text)) is None:
+        return None
+    hours, minutes, seconds, half = parts.groups("")
+    if half and int(hours) > _NOON:
+        return None
+    hour = int(hours) % _NOON + _NOON * (half in "Pp") if half else int(hours)
+    total = hour * 3600 + int(minutes) * 60 + Decimal(seconds or 0)
+    return total if total <= _DAY_S else None
+
+
+def _cast_time_of_day(text: str, scale: int = _SCALE_MAX) -> str:
+    """The result has no, six or nine fractional digits, as the SDKs write it."""
+    if (total := _seconds_of_day(text)) is None:
         return text
-    return int(seconds) if seconds.is_integer() and abs(seconds) < 1 << 53 else seconds
+    seconds, nanoseconds = divmod(int(rounded(total, scale).scaleb(_SCALE_MAX)), 10**_SCALE_MAX)
+    fraction = f".{nanoseconds:09}".removesuffix("000") if nanoseconds else ""
+    return f"{seconds // 3600:02}:{seconds // 60 % 60:02}:{seconds % 60:02}{fraction}"
+
+
+def _cast_uuid(text: str) -> str:
+    return text if _IS_UUID(text) or not _ANY_UUID.fullmatch(text) else str(UUID(text))
 
 
 _CASTS: Final[dict[str, Callable[[str], Any]]] = {
     **{name: partial(_cast_time, name) for name in TEMPORAL},
     "interval": _cast_interval,
     "char": lambda text: text.rstrip(" "),
+    "time": _cast_time_of_day,
+    "uuid": _cast_uuid,
 }
 SQL_TYPES: Final = tuple(_CASTS)
+ALL_FORMS: Final = f"{', '.join(SQL_TYPES)}, {FORMS}"
+_EXAMPLES: Final = {
+    **dict.fromkeys(TEMPORAL, "2024-02-29T12:30:00"),
+    "date": "2024-02-29",
+    "interval": "2 days 03:00:00",
+    "time": "08:30:00",
+    "uuid": "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11",
+}
+
+
+def is_type(declared: Any) -> bool:
+    """Whether a value is one of `ALL_FORMS`."""
+    return isinstance(declared, str) and (declared in _CASTS or parse_declaration(declared).scale is not None)
+
+
+def compared_as(declared: str) -> str:
+    """Return which of `SQL_TYPES` the other operand of a comparison is cast to; empty for none."""
+    return name if (name := parse_declaration(declared).name) != NUMERIC else ""
+
+
+def _assigned(value: Any, declared: str) -> Any:
+    """Return what a write stores: the same object, if that is the value."""
+    name, scale, _ = parse_declaration(declared)
+    if value.__class__ is str and name != NUMERIC:
+        if scale is None or name == "interval":
+            cast = _CASTS[name](value)
+        else:
+            cast = _cast_time_of_day(value, scale) if name == "time" else _round_time(name, value, scale)
+        value = value if cast == value else cast
+    is_rounded = scale is not None and name in (NUMERIC, "interval") and value.__class__ in (int, float)
+    return round_number(value, scale or 0) if is_rounded else value
+
+
+def _round_time(name: str, text: str, scale: int) -> str:
+    """A date is the day as it is written, in whatever zone."""
+    if (parts := _TIME.fullmatch(text)) is None or not _is_time(text):
+        return text
+    year, month, day, _, digits, _ = parts.groups("")
+    if name == "date":
+        return f"{year}-{month:0>2}-{day:0>2}"
+    if not digits[scale:].strip("0"):
+        return _cast_time(name, text)
+    carry, fraction = divmod(rounded(Decimal(f"0.{digits}"), scale), 1)
+    try:
+        second = datetime.fromisoformat(_respelled("timestamp", text)[:19]) + timedelta(seconds=int(carry))
+    except OverflowError:
+        return _cast_time(name, text)
+    return _respelled(name, second.isoformat() + f"{fraction:f}"[1:])
+
+
+def _is_time(text: str) -> bool:
+    if _TIME.fullmatch(text) is None:
+        return _BEYOND_CALENDAR.fullmatch(text) is not None
+    return _is_iso(text) or _is_iso(_respelled("timestamp", text))
+
+
+def _is_iso(text: str) -> bool:
+    try:
+        datetime.fromisoformat(text)
+    except ValueError:
+        return text.startswith("0000-")  # 1 BC
+    return True
+
+
+def unreadable(value: Any, name: str) -> str | None:
+    """Return why a string is no value of one of `SQL_TYPES`, if it is none."""
+    if value.__class__ is not str or name not in _EXAMPLES:
+        return None
+    if name == "interval":
+        is_readable = value == "infinity" or interval_seconds(value) is not None
+    elif name == "time":
+        is_readable = _seconds_of_day(value) is not None
+    else:
+        is_readable = _is_time(value) if name in TEMPORAL else _ANY_UUID.fullmatch(value) is not None
+    return None if is_readable else f"{value!r:.100} is no valid {name}; write it like {_EXAMPLES[name]!r}"
+
+
+def refusals(types: Mapping[str, str], document: Mapping[str, Any], *, is_exact: bool) -> dict[str, str]:
+    """Return why attributes that are cast do not fit their types. For `is_exact` see `precision.overflows`."""
+    found = {}
+    for attribute, declared in types.items():
+        value, declaration = document.get(attribute), parse_declaration(declared)
+        if declaration.name != NUMERIC:
+            if problem := unreadable(value, declaration.name):
+                found[attribute] = problem
+        elif value.__class__ in (int, float) and overflows(value, declaration, is_exact=is_exact):
+            limit = f"10^{declaration.digits - (declaration.scale or 0)}"
+            found[attribute] = f"{exact_json.encode(value).decode():.100} overflows {declared}; keep it below {limit}"
+    return found
 
 
 def cast_attributes(types: Mapping[str, str], document: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the attributes of a document that their types change, with the new values."""
+    """Return the attributes of a document that a write changes because of their types, with the new values."""
     return {
         name: value
-        for name, sql_type in types.items()
-        if (text := document.get(name)).__class__ is str and (value := _CASTS[sql_type](text)) != text
+        for name, declared in types.items()
+        if (given := document.get(name)) is not None and (value := _assigned(given, declared)) is not given
     }
 
 
 def is_shape(shape: Any) -> bool:
     """Whether a value is a type, or an array or object with a type or null for each member."""
     members = shape.values() if isinstance(shape, dict) else shape if isinstance(shape, list) else None
-    return shape in SQL_TYPES if members is None else all([one is None or one in SQL_TYPES for one in members])
+    return is_type(shape) if members is None else all([one is None or is_type(one) for one in members])
 
 
 def cast_members(value: Any, shape: list[str | None] | dict[str, str | None]) -> Any:
@@ -109,9 +243,17 @@ def cast_members(value: Any, shape: list[str | None] | dict[str, str | None]) ->
 
 
 def cast_operand(value: Any, sql_type: str) -> Any:
-    """Return what an attribute of a type is compared with in place of a value, or of the elements of an array."""
+    """Return what an attribute of a type is compared with in place of a value, or of the elements of an array.
+
+    With a precision, it is what a write stores.
+    """
     if value.__class__ is list:
         return [one if one.__class__ is list else cast_operand(one, sql_type) for one in value]
+    if sql_type not in _CASTS:
+        name = compared_as(sql_type)
+        return _assigned(
+            cast_operand(value, name) if name in TEMPORAL and value.__class__ is not str else value, sql_type
+        )
     if value.__class__ is str:
         if sql_type == "datetime" and _FINER_BOUND.fullmatch(value):
             return value.replace("T", " ")
@@ -128,7 +270,7 @@ def declared_types(schema: Mapping[str, Any] | None) -> dict[str, str]:
     """Return the type of each attribute that has one."""
     members = None if schema is None else schema.get("properties")
     described = members.items() if isinstance(members, dict) else ()
-    return {name: one[KEYWORD] for name, one in described if isinstance(one, dict) and one.get(KEYWORD) in SQL_TYPES}
+    return {name: one[KEYWORD] for name, one in described if isinstance(one, dict) and is_type(one.get(KEYWORD))}
 
 
 def check_declarations(schema: dict[str, Any]) -> None:
@@ -136,7 +278,7 @@ def check_declarations(schema: dict[str, Any]) -> None:
     declared = {pointer_of(["properties", name]) for name in declared_types(schema)}
     for at, found in subschemas(schema):
         if KEYWORD in found and at not in declared:
-            problem = f"must be one of {', '.join(SQL_TYPES)}, not {found[KEYWORD]!r:.100}"
-            if found[KEYWORD] in SQL_TYPES:
+            problem = f"must be one of {ALL_FORMS}, not {found[KEYWORD]!r:.100}"
+            if is_type(found[KEYWORD]):
                 problem = "applies only to top-level attributes; put it directly in one of the schema's properties"
             raise InvalidSchema(f"{KEYWORD} {problem}", f"{at}/{KEYWORD}")

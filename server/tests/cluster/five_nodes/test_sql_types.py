@@ -171,7 +171,7 @@ def test_a_filter_orders_the_times_within_a_millisecond(db):
 
 def test_stored_rows_must_be_converted_first(db):
     db.collection("plain").put("a", {"day": TIMES[2]})
-    with pytest.raises(themis.ApiError, match=r"plain/a has another spelling of day.*TO_SQL_TYPE"):
+    with pytest.raises(themis.ApiError, match=r"plain/a has a value of day that does not fit.*TO_SQL_TYPE"):
         db.admin.set_schema("plain", SCHEMA)
     db.query("FOR r IN plain UPDATE r WITH {day: TO_SQL_TYPE(r.day, 'date')} IN plain")
     db.admin.set_schema("plain", SCHEMA)

@@ -31,11 +31,9 @@ def test_other_values_stay(sql_type):
         [["2024-02-01 00:00"]],
         1e300,
         "",
-        "2024-02",
         "2024-02-30 10:00",
         "infinity",
-        "P1M",
-        "P1Y",
+        "P1X",
     ]
     assert cast_operand([*values, "0001-01-01T00:00+01:00"], sql_type) == [*values, "0001-01-01T00:00+01:00"]
     assert cast_attributes({"a": sql_type}, {"a": 5}) == {}
@@ -52,7 +50,11 @@ def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
 @pytest.mark.parametrize(
     ("schema", "message"),
     [
-        ({"properties": {"a": {KEYWORD: "time"}}}, "must be one of date, "),
+        ({"properties": {"a": {KEYWORD: "timetz"}}}, "must be one of date, "),
+        *[
+            ({"properties": {"a": {KEYWORD: wrong}}}, "must be one of date, ")
+            for wrong in ("numeric", "numeric(0,0)", "numeric(1001)", "date(1)", "time(10)", "char(3)")
+        ],
         ({"properties": {"a": {KEYWORD: ["date"]}}}, "must be one of date, "),
         ({"properties": {"a": {"items": {KEYWORD: "date"}}}}, "only to top-level attributes"),
         ({"properties": {"a": {"$ref": "#/$defs/a"}}, "$defs": {"a": {KEYWORD: "date"}}}, "only to top-level"),

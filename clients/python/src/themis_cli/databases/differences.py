@@ -22,9 +22,8 @@ class Difference(StrEnum):
     )
     FAR_YEARS = "years before 1 or after 9999 do not sort by time"
     KEY_AS_STORED = "the values of a key are not converted, so they do not equal datetimes or booleans"
-    DURATION_TEXT = (
-        "intervals stay ISO 8601 text, which does not sort by length; they become seconds if none has months or years"
-    )
+    DURATION_TEXT = "intervals stay ISO 8601 text, which does not sort by length"
+    MONTHS = "a month becomes 30 days, as PostgreSQL compares it; _source_COLUMN has the text of such an interval"
     PADDING = "text is stored without its padding, so compare it with values that have no trailing spaces"
     COLLATION = "text sorts by code point, not by its collation; sort by COLLATION_KEY(text, locale)"
     ENUM = "labels sort as text, not in the order of their enum; sort by POSITION(labels, value, true)"
@@ -44,7 +43,6 @@ class UniqueDifference(StrEnum):
 
     CASE = "it folds the case of all Unicode letters and nothing else, which the source may do differently"
     PADDING = "trailing spaces of new values count"
-    NUMBERS = "new values are not rounded to their type, and fractions compare as doubles"
     DOUBLES = "decimals compare as doubles"
     PRECISION = "new values are not rounded to their type"
     SPELLING = "two spellings of one value are distinct"

@@ -19,7 +19,7 @@ from themis._codec.exact_float import ExactFloat, parse_float
 from themis_cli.databases import postgres_catalog as catalog
 from themis_cli.databases.differences import Difference
 from themis_cli.databases.generators import depends_on_zone, is_next_value, postgres_generator
-from themis_cli.databases.postgres_scan import scan_statement
+from themis_cli.databases.postgres_scan import MONTHS, scan_statement
 from themis_cli.databases.postgres_types import TypeCatalog, ValueType
 from themis_cli.databases.relational import (
     Check,
@@ -32,7 +32,15 @@ from themis_cli.databases.relational import (
     note_differences,
     quote,
 )
-from themis_cli.databases.source import SEQUENCE_MAX, Rows, SourceDatabase, SourceOptions, SourceTable, valid_names
+from themis_cli.databases.source import (
+    SEQUENCE_MAX,
+    Rows,
+    SourceDatabase,
+    SourceOptions,
+    SourceTable,
+    substitute_attribute,
+    valid_names,
+)
 from themis_cli.databases.urls import SourceUrl
 from themis_cli.files.errors import FileError, import_optional
 from themis_cli.files.reader import RejectedRow
@@ -95,6 +103,8 @@ class _Relation:
     table: Table
     sql: str
     types: dict[str, ValueType] = field(default_factory=dict[str, ValueType])
+    originals: dict[str, str] = field(default_factory=dict[str, str])
+    """For each column of intervals with months, the attribute that keeps their text."""
     count: int = 0
 
 
@@ -163,7 +173,7 @@ class _Snapshot:
             Difference.DURATION_TEXT in findings or self._options.has_text_intervals or self._options.has_nine_digits
         ):
             relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
-            findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS}
+            findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS, Difference.MONTHS}
         type_, domains = relation.types[row.name], self._types.domains(row.type)
         if self._options.has_nine_digits or type_.name == "timestamp":
             findings = findings - {Difference.MICROSECONDS}
@@ -179,6 +189,9 @@ class _Snapshot:
         )
         if Difference.NOT_FINITE in findings:
             column.schema.update(type=["number", "string"], pattern=_NUMBER_AS_STRING)
+        if Difference.MONTHS in findings:
+            original = relation.originals[row.name] = substitute_attribute(f"_{row.name}", relation.types)
+            relation.table.columns[original] = Column(original, {"type": ["string"]}, "", is_nullable=True)
         for domain in domains:
             for constraint in self._constraints[domain.oid]:
                 self._add_constraint(relation.table, constraint, row.name)
@@ -320,6 +333,9 @@ class _Snapshot:
                 except (msgspec.DecodeError, RecursionError) as error:  # the type json accepts lone surrogates
                     yield RejectedRow(number, f"a JSON value cannot be stored: {error}", text.decode())
                     continue
+                for name, original in relation.originals.items():
+                    if re.search(MONTHS.encode(), interval := document[table.attribute(name)]):
+                        document[original] = interval
                 for attribute, convert in converters:
                     document[attribute] = convert(document[attribute])
                 yield document

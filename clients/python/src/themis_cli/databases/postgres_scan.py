@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import Final
 
 from themis_cli.databases.differences import Difference
 from themis_cli.databases.postgres_types import ValueType
 from themis_cli.databases.relational import quote
 
-__all__ = ["scan_statement"]
+__all__ = ["MONTHS", "scan_statement"]
+
+MONTHS: Final = "P-?[0-9]+[YM]"
+"""Matches an interval that has months or years."""
 
 
 def scan_statement(table: str, types: Mapping[str, ValueType]) -> tuple[str, list[tuple[str, Difference]]]:
@@ -26,9 +30,11 @@ def _tests(column: str, type_: ValueType) -> Iterator[tuple[Difference, str]]:
         yield Difference.MICROSECONDS, f"{column} <> date_trunc('milliseconds', {column})"
     elif type_.has_timestamps:
         yield Difference.MICROSECONDS, f"{column}::text ~ ':[0-9][0-9][.][0-9]{{4}}'"
-    if type_.has_intervals:
-        yield Difference.DURATION_TEXT, f"{column}::text ~ 'P-?[0-9]+[YM]|infinity'"
+    if type_.has_intervals and type_.name != "interval":
+        yield Difference.DURATION_TEXT, f"{column}::text ~ '{MONTHS}|infinity'"
     if type_.name == "interval":
+        yield Difference.DURATION_TEXT, f"NOT isfinite({column})"
+        yield Difference.MONTHS, f"{column}::text ~ '{MONTHS}'"
         yield Difference.DIGITS, f"CASE WHEN isfinite({column}) THEN {_is_long(f'extract(epoch FROM {column})')} END"
     if type_.name in ("numeric", "money"):
         yield Difference.DIGITS, _is_long(column)

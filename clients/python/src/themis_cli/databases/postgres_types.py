@@ -33,9 +33,16 @@ _FIRST_USER_OID: Final = 16_384
 _STRING: Final = {"type": ["string"]}
 _INTEGER: Final = {"type": ["integer"]}
 _NUMBER: Final = {"type": ["number"]}
-_DURATION: Final = re.compile(r"P(?:(-?[0-9]+)D)?(?:T(?:(-?[0-9]+)H)?(?:(-?[0-9]+)M)?(?:(-?[0-9.]+)S)?)?")
-_SQL_TYPES: Final = {"bpchar": "char", **{name: name for name in ("date", "timestamp", "timestamptz", "interval")}}
-_UNIT_SECONDS: Final = (86_400, 3600, 60, 1)
+_DURATION: Final = re.compile(r"P(?:#Y)?(?:#M)?(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?".replace("#", "(-?[0-9.]+)"))
+_UNIT_SECONDS: Final = (360 * 86_400, 30 * 86_400, 86_400, 3600, 60, 1)
+_FRACTIONAL: Final = ("time", "timestamp", "timestamptz", "interval")
+_SQL_TYPES: Final = {"bpchar": "char", "date": "date(0)", **{name: name for name in (*_FRACTIONAL, "uuid")}}
+_INTEGER_BITS: Final = {"int2": 16, "int4": 32, "int8": 64}
+_FLOAT4_MAX: Final = 3.4028235e38
+_ALL_FIELDS: Final = 0x7FFF
+_ALL_DIGITS: Final = 0xFFFF
+"""The two halves of an interval's modifier, if it restricts nothing."""
+_LIMITS: Final = ("minimum", "maximum", "maxLength")
 _text: Final = msgspec.json.Decoder(str).decode
 _items: Final = msgspec.json.Decoder(list[msgspec.Raw]).decode
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -50,6 +57,7 @@ class ValueType(NamedTuple):
         casts: Applied in the query, where `to_json` would lose digits or follow a locale.
         difference: Why its values compare differently, whichever they are.
         uniqueness: Why a unique index of them differs.
+        precision: As it follows the name in a declaration.
     """
 
     name: str
@@ -61,10 +69,13 @@ class ValueType(NamedTuple):
     has_intervals: bool = False
     difference: Difference | None = None
     uniqueness: UniqueDifference | None = None
+    precision: str = ""
 
     @property
     def sql_type(self) -> str | None:
         """See `Column`."""
+        if self.name in (*_FRACTIONAL, "numeric") and self.precision:
+            return self.name + self.precision
         return None if self.difference is Difference.DURATION_TEXT else _SQL_TYPES.get(self.name)
 
     def select(self, sql: str) -> str:
@@ -100,7 +111,7 @@ def _time(value: msgspec.Raw) -> str:
 
 
 def _seconds(value: msgspec.Raw) -> msgspec.Raw | str:
-    """A day has 24 hours, as in PostgreSQL's comparisons. An interval with months stays text."""
+    """A day has 24 hours and a month 30 days, as in PostgreSQL's comparisons."""
     if (parts := _DURATION.fullmatch(text := _text(value))) is None:
         return text
     total = sum(Decimal(part) * unit for part, unit in zip(parts.groups("0"), _UNIT_SECONDS, strict=True))
@@ -131,15 +142,23 @@ def _nested(type_: ValueType) -> ValueType:
     return type_._replace(difference=Difference.NESTED, uniqueness=UniqueDifference.NESTED)
 
 
+def _within(schema: Mapping[str, Any], minimum: float, maximum: float) -> dict[str, Any]:
+    return {**schema, "minimum": minimum, "maximum": maximum}
+
+
 def _known_types(options: SourceOptions) -> list[ValueType]:
-    moment, rounded = {**_STRING, "format": "date-time"}, UniqueDifference.NUMBERS
+    moment, rounded = {**_STRING, "format": "date-time"}, UniqueDifference.PRECISION
     local, instant = partial(_timestamp, "", options), partial(_timestamp, "Z", options)
     return [
         ValueType("bool", {"type": ["boolean"]}, "boolean"),
-        *(ValueType(name, _INTEGER, "number") for name in ("int2", "int4", "int8")),
-        ValueType("oid", _INTEGER, "number", _oid),
+        *(
+            ValueType(name, _within(_INTEGER, -(1 << bits - 1), (1 << bits - 1) - 1), "number")
+            for name, bits in _INTEGER_BITS.items()
+        ),
+        ValueType("oid", _within(_INTEGER, 0, (1 << 32) - 1), "number", _oid),
         ValueType("float8", _NUMBER, "number", storable_json),
-        *(ValueType(name, _NUMBER, "number", storable_json, uniqueness=rounded) for name in ("float4", "numeric")),
+        ValueType("float4", _within(_NUMBER, -_FLOAT4_MAX, _FLOAT4_MAX), "number", storable_json, uniqueness=rounded),
+        ValueType("numeric", _NUMBER, "number", storable_json),
         ValueType("money", _NUMBER, casts=("numeric",), uniqueness=rounded),
         *(ValueType(name, _STRING, "text") for name in ("text", "varchar", "name")),
         ValueType("citext", _STRING, casts=("text",)),
@@ -188,16 +207,25 @@ class TypeCatalog:
             return _record_type({one.name: resolve(one.type, one.modifier) for one in members})
         if found.is_array:
             return _array_type(resolve(found.element, modifier))
+        if found.name in ("bit", "varbit") and oid < _FIRST_USER_OID:
+            return _bit_type(found.name, modifier)
         if found.kind != "b" or (known := self._known.get(found.name)) is None:
             # An extension may define its own JSON, which need not keep all of a value.
             return _text_type(found.name, Difference.AS_TEXT)._replace(casts=("text",) * (oid >= _FIRST_USER_OID))
         if known.has_intervals and text_intervals:
             return _text_type(known.name, Difference.DURATION_TEXT)
-        return known if modifier < 0 else _with_modifier(known, modifier - _HEADER_BYTES)
+        return known if modifier < 0 else _with_modifier(known, modifier)
 
 
 def _text_type(name: str, difference: Difference) -> ValueType:
     return ValueType(name, _STRING, difference=difference, uniqueness=UniqueDifference.SPELLING)
+
+
+def _bit_type(name: str, length: int) -> ValueType:
+    lengths = (
+        {} if length < 0 else {"maxLength": length} if name == "varbit" else {"minLength": length, "maxLength": length}
+    )
+    return ValueType(name, {**_STRING, "pattern": "^[01]*$", **lengths})
 
 
 def _record_type(fields: Mapping[str, ValueType]) -> ValueType:
@@ -212,16 +240,22 @@ def _array_type(element: ValueType) -> ValueType:
         return element._replace(casts=())
     casts = tuple(f"{cast}[]" for cast in element.casts)
     converter = element.converter if element.converter in (None, storable_json) else partial(_array, element)
-    return _nested(
-        element._replace(name="array", schema={"type": ["array"]}, kind="", converter=converter, casts=casts)
-    )
+    # These keywords ignore the nulls and the inner arrays among the elements.
+    limits = {name: element.schema[name] for name in _LIMITS if name in element.schema}
+    schema = {"type": ["array"], **({"items": {**limits, "items": limits}} if limits else {})}
+    return _nested(element._replace(name="array", schema=schema, kind="", converter=converter, casts=casts))
 
 
 def _with_modifier(known: ValueType, modifier: int) -> ValueType:
     if known.name in ("varchar", "bpchar"):
-        return known._replace(schema={**known.schema, "maxLength": modifier})
-    if known.name == "numeric" and max(divmod(modifier, 1 << 16)) <= _INTEGER_DIGITS_MAX:
-        return known._replace(converter=None)
-    if known.name in ("time", "timestamp", "timestamptz", "interval"):
-        return known._replace(uniqueness=UniqueDifference.PRECISION)
+        return known._replace(schema={**known.schema, "maxLength": modifier - _HEADER_BYTES})
+    if known.name == "numeric":
+        digits, bits = divmod(modifier - _HEADER_BYTES, 1 << 16)
+        scale = (bits ^ 1024) - 1024  # eleven bits, with a sign
+        converter = None if max(digits, bits) <= _INTEGER_DIGITS_MAX else known.converter
+        return known._replace(converter=converter, precision=f"({digits},{scale})")
+    if known.name in _FRACTIONAL:
+        fields, digits = divmod(modifier, 1 << 16)
+        uniqueness = None if fields in (0, _ALL_FIELDS) else UniqueDifference.PRECISION
+        return known._replace(precision="" if digits == _ALL_DIGITS else f"({digits})", uniqueness=uniqueness)
     return known

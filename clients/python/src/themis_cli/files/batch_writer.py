@@ -273,11 +273,15 @@ class BatchWriter:
         return BatchOutcome(written, unchanged, skipped, sorted(rejected))
 
     def _casts(self, documents: list[dict[str, Any]]) -> list[dict[str, Any]]:
-        """Return how the server stores the texts that have an SQL type."""
+        """Return how the server stores the values that have an SQL type."""
         types = self.constraints.sql_types
-        texts = [{name: one[name] for name in types if isinstance(one.get(name), str)} for one in documents]
-        cast = "FOR one IN @texts RETURN TO_SQL_TYPE(one, @types)"
-        return self._client.query(cast, {"texts": texts, "types": types}) if any(texts) else texts
+        rounded = {name for name, declared in types.items() if declared.startswith(("numeric", "interval"))}
+        values = [
+            {name: one[name] for name in types.keys() & one.keys() if name in rounded or isinstance(one[name], str)}
+            for one in documents
+        ]
+        cast = "FOR one IN @values RETURN TO_SQL_TYPE(one, @types)"
+        return self._client.query(cast, {"values": values, "types": types}) if any(values) else values
 
     def _write(self, items: dict[int, Item], versions: dict[int, int | None]) -> tuple[list[int], list[Rejection]]:
         """Write documents conditionally on their versions. Returns the version conflicts and the invalid documents."""

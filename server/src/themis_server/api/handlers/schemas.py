@@ -21,6 +21,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
@@ -30,6 +31,7 @@ from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
+from themis_server.schema.sql_types import TEMPORAL, declared_types
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
@@ -40,6 +42,7 @@ _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
 _CHECKS_MAX: Final = 64
+_UNGATED_TYPES: Final = frozenset({*TEMPORAL, "interval", "char"})
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",
     "references": "declare references to other collections in foreign_keys",
@@ -119,7 +122,7 @@ class SchemaHandlers:
         for uuid, stored in (await self._gateway.scanner.page(handle, None, _SAMPLED_ROWS)).entities:
             for violation in schema.type_violations(orjson.loads(values.document_of(stored))):
                 row = f"{handle.collection.name}/{values.name_of(stored) or uuid_from_bytes(uuid)}"
-                detail = f"{row} has another spelling of {violation.column} than its type: {violation.message}"
+                detail = f"{row} has a value of {violation.column} that does not fit its type: {violation.message}"
                 raise _invalid(detail, f"/schema/properties{violation.pointer}")
 
     async def check(self, call: Call) -> Response:
@@ -187,6 +190,8 @@ class SchemaHandlers:
             primary_key_index=body.primary_key_index,
         )
         self._check_key_index(record)
+        if set(declared_types(record.schema).values()) - _UNGATED_TYPES:
+            self._gateway.require(Feature.EXACT_SQL_TYPES)
         keys = [] if body.foreign_keys is msgspec.UNSET else body.foreign_keys
         # The schema is asked about one document for each field of a foreign key, with an object for each name.
         probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])

@@ -42,7 +42,8 @@ from themis_server.schema.generated import (
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.patterns import Deadline
-from themis_server.schema.sql_types import KEYWORD, cast_attributes, check_declarations, declared_types
+from themis_server.schema.precision import NUMERIC, parse_declaration
+from themis_server.schema.sql_types import KEYWORD, cast_attributes, check_declarations, declared_types, refusals
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
@@ -116,6 +117,10 @@ class PreparedPatch(NamedTuple):
     """Whether `changes` is the result itself, because that has nulls which no merge patch can store."""
 
 
+def _type_violations(messages: Mapping[str, str]) -> list[Violation]:
+    return [Violation(name, pointer_of([name]), KEYWORD, message) for name, message in messages.items()]
+
+
 def _key_fields(record: SchemaRecord) -> tuple[KeyField, ...]:
     found = [KeyField((name,), is_part=len(record.primary_key) > 1) for name in record.primary_key]
     for key in record.foreign_keys:
@@ -174,6 +179,11 @@ class Schema:
         """The generated attributes of the primary key, each with its generator."""
         self.sql_types = declared_types(record.schema)
         """By attribute."""
+        self._rounded_numbers = {
+            name: declared
+            for name, declared in self.sql_types.items()
+            if (found := parse_declaration(declared)).scale is not None and found.name in (NUMERIC, "interval")
+        }
         self.scalars = _scalars(record.schema)
         """The attributes that are never arrays, if all documents conform."""
         self._key_fields = _key_fields(record)
@@ -324,15 +334,23 @@ class Schema:
                 raise TooLarge
             if self.record.exact_schema:
                 parsed = exact_json.rounded(parsed)
-        if self.sql_types and (casts := cast_attributes(self.sql_types, parsed)):
-            document, parsed = with_values(document, casts), parsed | casts
+        casts, overflows = self._casts(document, parsed) if self.sql_types else ({}, [])
+        if casts:
+            document, parsed = with_values(document, casts), parsed | exact_json.rounded(casts)
             if len(document) > bytes_max:
                 raise TooLarge
         if self.sequences and not self.sequences.keys() <= given.keys():
             return PreparedDocument(document, "", self._without_numbers(given, parsed, uuid))
-        violations = self.violations(parsed, uuid)
+        violations = self.violations(parsed, uuid) or overflows
         name = row_key(parsed, self.primary_key).name if self.primary_key and not violations else ""
         return PreparedDocument(document, name, violations)
+
+    def _casts(self, document: bytes, parsed: Mapping[str, Any]) -> tuple[dict[str, Any], list[Violation]]:
+        """Return the attributes that their types change, and the violations that only exact digits show."""
+        if not any([isinstance(parsed.get(name), float) for name in self._rounded_numbers]):
+            return cast_attributes(self.sql_types, parsed), []
+        casts = cast_attributes(self.sql_types, exact := exact_json.decode_object(document))
+        return casts, _type_violations(refusals(self._rounded_numbers, exact | casts, is_exact=True))
 
     def _values_in_key(self, given: Mapping[str, Any], uuid: str, name: str) -> dict[str, Any]:
         """Return the generated primary key values that a document lacks, as far as its key spells them."""
@@ -374,17 +392,18 @@ class Schema:
         Raises:
             TooLarge: the defaults exceed `bytes_max`.
         """
-        merged = orjson.loads(patch.merge(stored, changes))
+        merged = orjson.loads(result := patch.merge(stored, changes))
         filled = self._defaults.apply(merged, bytes_max)
         if filled is not merged:
             given = orjson.loads(changes)
             extended = extend_patch(given, orjson.loads(stored), filled)
             if extended != given:
                 changes = with_additions(changes, given, extended)
-                merged = orjson.loads(patch.merge(stored, changes))
-        if self.sql_types and (casts := cast_attributes(self.sql_types, merged)):
-            changes, merged = with_values(changes, casts), merged | casts
-        violations = self.violations(merged, uuid)
+                merged = orjson.loads(result := patch.merge(stored, changes))
+        casts, overflows = self._casts(result, merged) if self.sql_types else ({}, [])
+        if casts:
+            changes, merged = with_values(changes, casts), merged | exact_json.rounded(casts)
+        violations = self.violations(merged, uuid) or overflows
         if b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
             return PreparedPatch(changes, violations)
         keys = [key for key in self.record.foreign_keys if key.on_delete == OnDelete.SET_NULL]
@@ -393,7 +412,7 @@ class Schema:
             [path for path in null_paths(orjson.loads(changes)) if path not in references],
             self.record.generated | filled,
             violations,
-            lambda paths: self.violations(orjson.loads(splice(stored, changes, paths)), uuid),
+            lambda paths: self.violations(orjson.loads(splice(stored, changes, paths)), uuid) or overflows,
         )
         if not nulls:
             return PreparedPatch(changes, violations)
@@ -420,13 +439,10 @@ class Schema:
         return shape, self._check_violations(parsed), key
 
     def type_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
-        """Return those of a document that was stored before an attribute got its SQL type."""
-        return [
-            Violation(
-                name, pointer_of([name]), KEYWORD, f"it must be {value!r:.100}; first convert it with TO_SQL_TYPE"
-            )
-            for name, value in cast_attributes(self.sql_types, parsed).items()
-        ]
+        """Return the values that their SQL types refuse, and those that were stored before they got them."""
+        casts = cast_attributes(self.sql_types, parsed)
+        stale = {name: f"it must be {value!r:.100}; first convert it with TO_SQL_TYPE" for name, value in casts.items()}
+        return _type_violations(refusals(self.sql_types, parsed, is_exact=False) | stale)
 
     def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
         return [

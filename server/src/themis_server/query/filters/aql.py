@@ -8,9 +8,10 @@ from typing import Any, Final, NamedTuple
 
 from themis_server.query.filters.conditions import Condition, ElementMatch, Junction, PathMatch, position_of
 from themis_server.query.filters.instants import by_time
+from themis_server.schema.intervals import ALL_INTERVALS
 from themis_server.schema.sql_types import cast_operand
 
-_ALL_DURATIONS: Final = '"-P9999999999D", "P9999999999D"'
+_ALL_DURATIONS: Final = ", ".join([f'"{bound}"' for bound in ALL_INTERVALS])
 _TEMPLATES: Final = {
     "$has": "{value} IN {field}[*]",
     "$size": "(IS_ARRAY({field}) && LENGTH({field}) == {value})",

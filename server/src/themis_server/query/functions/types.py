@@ -9,7 +9,7 @@ from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import casts
-from themis_server.schema.sql_types import SQL_TYPES, cast_members, cast_operand, is_shape
+from themis_server.schema.sql_types import ALL_FORMS, cast_members, cast_operand, is_shape
 
 _NAMES: Final[dict[type, str]] = {
     NoneType: "null",
@@ -55,6 +55,7 @@ def to_array(run: Run, value: Any) -> Any:
     examples={
         'TO_SQL_TYPE("2024-02-01 13:00+01:00", "timestamp")': '"2024-02-01T12:00:00.000"',
         'TO_SQL_TYPE(DATE_ISO8601(2024, 2, 1), "date")': '"2024-02-01"',
+        'TO_SQL_TYPE(2.675, "numeric(5,2)")': "2.68",
     },
 )
 def to_sql_type(run: Run, value: Any, type: Any) -> Any:
@@ -63,7 +64,7 @@ def to_sql_type(run: Run, value: Any, type: Any) -> Any:
     A value that is not of that type stays as it is. An array or object of types applies to the members of the value.
     """
     if not is_shape(type):
-        return warn_invalid(run, "TO_SQL_TYPE", f"the type must be one of {', '.join(SQL_TYPES)}")
+        return warn_invalid(run, "TO_SQL_TYPE", f"the type must be one of {ALL_FORMS}")
     return cast_operand(value, type) if isinstance(type, str) else cast_members(value, type)
 
 

@@ -10,15 +10,19 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.lineage import Lineage, Origin, Source, select
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import Array, Call, Literal, Member, Node, Object, Spread
 from themis_server.query.values.canonical import EACH, Selector
-from themis_server.schema.sql_types import TEMPORAL, cast_operand
+from themis_server.schema.intervals import ALL_INTERVALS
+from themis_server.schema.sql_types import TEMPORAL, cast_operand, unreadable
 
 CAST: Final = "TO_SQL_TYPE"
+_ORDERED_AS_READ: Final = ("interval", "time")
+"""Any other string would be above all values of these types, or between arbitrary ones."""
 
 
 def with_casts(operands: Sequence[Node], compared: Sequence[Lineage], parameters: Parameters) -> Sequence[Node]:
@@ -80,8 +84,21 @@ def _needs_cast(origins: Sequence[Origin], target: str) -> bool:
     return any([one.source is Source.GIVEN or (one.source is Source.STORED and not one.owner) for one in origins])
 
 
+def _require_readable(node: Node, sql_type: str, parameters: Parameters) -> None:
+    problem = (
+        unreadable(node.value, sql_type) if isinstance(node, Literal) and node.value not in ALL_INTERVALS else None
+    )
+    if isinstance(node, Parameter):
+        name = node.name
+        problem = parameters.decide((name, unreadable, sql_type), lambda params: unreadable(params[name], sql_type))
+    if problem:
+        raise QueryError(Number.INVALID_DATE_VALUE, problem, node.at)
+
+
 def with_cast(node: Node, sql_type: str, parameters: Parameters) -> Node:
     """Return an operand as a value of a type. A constant that is one already stays, since more rules apply to it."""
+    if sql_type in _ORDERED_AS_READ:
+        _require_readable(node, sql_type, parameters)
     match node:
         case Literal(value):
             return node if (cast := cast_operand(value, sql_type)) == value else Literal(cast, at=node.at)

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 from themis_server.query.store import Collection
 from themis_server.query.values.canonical import EACH, Conversion, Form, Kind, Path, Selector
+from themis_server.schema.sql_types import compared_as
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ORIGINS_MAX: Final = 2048
@@ -69,7 +70,7 @@ def of_document(collection: Collection | None) -> Lineage:
     found += [Origin(("_id",), Source.ID, name), Origin(("_key",), Source.KEY, name)]
     if collection is None:
         return frozenset([*found, Origin((), Source.UNKNOWN)])
-    types: dict[Path, str] = {(attribute,): sql_type for attribute, sql_type in collection.sql_types}
+    types: dict[Path, str] = {(name,): one for name, declared in collection.sql_types if (one := compared_as(declared))}
     for field in collection.key_fields:
         if field.parent:
             source = Source.FOREIGN_PART if field.is_part else Source.FOREIGN_KEY
