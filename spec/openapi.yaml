@@ -8585,7 +8585,7 @@ components:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         model: {description: Its model. With it a missing collection is created., $ref: '#/components/schemas/Model'}
         options: {description: The options to set., $ref: '#/components/schemas/CollectionOptionsChange'}
-        schema: {description: 'Its schema, which all documents must satisfy. Unless the change is lenient, those that do not get its defaults after the publication.', $ref: '#/components/schemas/CollectionSchemaChange'}
+        schema: {description: 'Its schema, which all documents must satisfy. Unless the change is lenient, those that do not get its defaults, and only then does it require them.', $ref: '#/components/schemas/CollectionSchemaChange'}
         drop_schema: {type: boolean, description: 'Whether to drop its schema. Default: false.'}
         indexes:
           type: array

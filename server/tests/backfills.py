@@ -11,7 +11,7 @@ from uuid import uuid4
 import pytest
 
 from server.tests.schema_changes import checked_state
-from themis import ThemisClient, ThemisError
+from themis import NotFound, ThemisClient, ThemisError
 
 ACCOUNTS = {
     "name": "accounts",
@@ -59,6 +59,17 @@ def keep_writing(db: ThemisClient, size: int, written: Counter[str], stop: threa
             case _:
                 accounts.put(key, {"mail": key, "writes": writes})
         written[key] = writes
+
+
+def announces_only_what_holds(db: ThemisClient) -> bool:
+    """Check that the documents have what the schema requires, and return whether that is anything."""
+    try:
+        required = db.get_schema("accounts").schema["required"]
+    except NotFound:
+        return False
+    lacking = "FOR a IN accounts FILTER @names[* RETURN a[CURRENT]] ANY == null LIMIT 1 RETURN a"
+    assert list(db.query(lacking, {"names": required})) == []
+    return bool(required)
 
 
 def assert_backfilled(db: ThemisClient, written: Counter[str]) -> None:

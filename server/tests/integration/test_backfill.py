@@ -7,14 +7,16 @@ import threading
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
+from server.tests.backfills import ACCOUNTS, announces_only_what_holds, assert_backfilled, fill_accounts, keep_writing
 from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, contents, ended, start
 from themis import ThemisClient, ThemisError
+from themis_server.cli.admin import main
 from tools.waiting import wait_for
 
 _numbers = itertools.count()
@@ -62,7 +64,9 @@ def test_no_concurrent_write_is_refused_or_lost(db: ThemisClient, placement: str
         writer = pool.submit(keep_writing, db, count, written, stop)
         try:
             wait_for(lambda: writer.done() or written.copy().total() > 6, "every kind of write", timeout_s=120)
-            outcome = change(db, ACCOUNTS)
+            begun = start(db, ACCOUNTS)
+            wait_for(lambda: announces_only_what_holds(db), "the required attributes", timeout_s=240)
+            outcome = ended(db, begun)
         finally:
             stop.set()
         writer.result()
@@ -141,6 +145,30 @@ def test_a_live_unique_index_is_not_violated_by_a_default(db: ThemisClient) -> N
     assert list(db.query("FOR u IN users FILTER u.code == 8 RETURN u._key")) == ["ann"]
     with pytest.raises(ThemisError, match="users/ann already has"):
         db.collection("users").put("eve", {})
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("backup_key")
+def test_a_backup_during_the_backfill_has_a_schema_that_its_documents_satisfy(
+    node: Node, db: ThemisClient, tmp_path: Path
+) -> None:
+    db.collection("users").put_many({"n": n, "home": {}} for n in range(8000))
+    wanted = requiring("plan", "free", checks={"planned": "NEW.plan != null", "counted": "NEW.n >= 0"})
+    wanted["schema"]["schema"]["properties"]["home"] = {"required": ["land"], "properties": {"land": {"default": "x"}}}
+    begun, where = start(db, wanted), [str(tmp_path), "--endpoint", node.endpoint]
+    wait_for(lambda: db.get_schema_change(begun.change_id).state == "finishing", "the backfill", timeout_s=240)
+
+    assert main(["backup", "create", *where]) == 0
+    assert main(["backup", "restore", *where, "--namespace", db.namespace, "--as", "restored"]) == 0
+
+    def restored_state() -> str:
+        return db.get_schema("users", namespace="restored").state
+
+    wait_for(lambda: restored_state() in ("valid", "violated"), "the validation", timeout_s=240)
+    assert restored_state() == "valid"
+    assert "counted" in db.get_schema("users", namespace="restored").checks
+    assert ended(db, begun).state == "done"
+    assert (db.get_schema("users").schema, len(db.get_schema("users").checks)) == (wanted["schema"]["schema"], 2)
 
 
 def test_a_schema_that_was_set_without_a_backfill_gets_one(db: ThemisClient) -> None:

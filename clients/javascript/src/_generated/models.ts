@@ -2759,7 +2759,7 @@ export interface CollectionChange {
 
   /**
    * Its schema, which all documents must satisfy. Unless the change is lenient,
-   * those that do not get its defaults after the publication.
+   * those that do not get its defaults, and only then does it require them.
    */
   readonly schema?: CollectionSchemaChange;
 

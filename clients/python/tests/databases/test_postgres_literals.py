@@ -151,14 +151,14 @@ def test_every_kind_of_write_stores_what_the_source_does(source, url, copy, copi
 
 @pytest.mark.slow
 def test_keys_months_and_repeated_files(source, url, copy, copied):
-    source.execute(f"""CREATE TABLE plans (id uuid PRIMARY KEY, period interval, price numeric(5, 2));
+    source.execute(f"""CREATE TABLE plans (id uuid PRIMARY KEY, period interval, price numeric(5, 2), steps interval[]);
         CREATE TABLE uses (id int PRIMARY KEY, plan uuid REFERENCES plans);
-        INSERT INTO plans VALUES ('{UUID}', '1 mon 2 days', 1)""")
+        INSERT INTO plans VALUES ('{UUID}', '1 mon 2 days', 1, '{{1 year}}')""")
     assert "plans.period: a month becomes 30 days" in copy(url)
     copied.collection("uses").insert({"id": 1, "plan": f"{{{UUID.upper()}}}"})
     join = """FOR p IN plans FILTER p.id == @id FOR u IN uses FILTER u.plan == p.id
-        RETURN [u.id, p.period, p._source_period]"""
-    assert copied.query(join, {"id": UUID.replace("-", "")}) == [[1, 32 * 86_400, "P1M2D"]]
+        RETURN [u.id, p.period, p._source_period, p.steps]"""
+    assert copied.query(join, {"id": UUID.replace("-", "")}) == [[1, 32 * 86_400, "P1M2D", ["P1Y"]]]
 
     Path("plans.csv").write_text(f"id,price\n{UUID.replace('a', 'b')},19.9951\n")
     assert "1 stored" in copy("plans.csv", "-c", "plans")

@@ -139,7 +139,7 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
                 cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
             ),
             catalog.indexes[one.id].record.published() if one.id in catalog.indexes else IndexesRecord(),
-            one.schema.record if one.schema is not None and one.schema.is_enforced else None,
+            catalog.schema_changes.announced(one),
         )
         for one in sorted(collections, key=lambda one: one.id)
         if not one.record.staged_for

@@ -15,6 +15,7 @@ Every step can be repeated, on any node. Must not know: HTTP. The reasons are in
     screening    sorts out the valid ones cheaply
     publication  the transaction that publishes a change
     backfill     then gives documents the defaults that they need
+    interim      the schema without the requirements that await those
     steps        takes a change to its next state
     resumer      the job that takes the steps
     concurrency  works on many collections at once

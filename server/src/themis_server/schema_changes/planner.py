@@ -27,6 +27,7 @@ from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
+from themis_server.schema_changes.interim import interim_schema
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -221,6 +222,7 @@ class Planner:
         return replace(
             staged,
             backfill=backfill,
+            interim=None if backfill is None else interim_schema(schema, old or SchemaRecord()),
             schema=schema if is_needed else None,
             is_validated=is_validated,
             dropped_indexes=draft.indexes.dropped,

@@ -140,6 +140,7 @@ class ChangeSteps:
                 await self._gateway.change_logs.activate(one.id)
         if any([one.backfill for one in record.collections]):
             refused = await Backfiller(self._gateway, change, _Checkpoints(execution).pause).run()
+            await self._gateway.standby.barrier()  # or a promotion could find the requirements without the values
             await self._end_backfill(change, refused)
             return
         if record.dropped:  # the shards still serve data that waits for a backup
@@ -159,7 +160,7 @@ class ChangeSteps:
                 exact = tuple([replace(index, backfill=None) for index in stored.indexes])
                 compares |= self._records.unchanged_indexes(one.id)
                 operations.append(put_indexes(one.id, replace(stored, indexes=exact)))
-            collections.append(replace(one, backfill=None, is_validated=is_valid))
+            collections.append(replace(one, backfill=None, interim=None, is_validated=is_valid))
         violations = (*change.record.violations, *refused)
         record = replace(change.record, collections=tuple(collections), violations=violations, obsolete=())
         await self._records.commit(change, replace(record, proven=publication.proven(record)), compares, operations)

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from server.tests.backfills import ACCOUNTS, assert_backfilled, fill_accounts, keep_writing
+from server.tests.backfills import ACCOUNTS, announces_only_what_holds, assert_backfilled, fill_accounts, keep_writing
 from server.tests.cluster.harness import Cluster, until
 from server.tests.schema_changes import change, commit, ended, fill, load, rows_of, start, table
 from themis import RetryPolicy, ThemisClient, ThemisError
@@ -140,6 +140,7 @@ def test_every_document_gets_its_defaults_after_a_kill_during_the_backfill(clust
             begun = start(db, ACCOUNTS)
             until(lambda: db.get_schema_change(begun.change_id).state == "finishing", "the publication", 400)
             cluster.kill(runner := cluster.node(db.get_job(begun.change_id).node_id))
+            until(lambda: announces_only_what_holds(db), "the required attributes", 400)
             outcome = ended(db, begun)
         finally:
             stop.set()

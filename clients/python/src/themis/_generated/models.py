@@ -2381,8 +2381,8 @@ class CollectionChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown
     """The options to set."""
 
     schema: CollectionSchemaChange | None = None
-    """Its schema, which all documents must satisfy. Unless the change is lenient, those that do not get its defaults
-    after the publication.
+    """Its schema, which all documents must satisfy. Unless the change is lenient, those that do not get its
+    defaults, and only then does it require them.
     """
 
     drop_schema: bool | None = None

@@ -78,10 +78,11 @@ class SchemaHandlers:
         )
         collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
+        record = self._catalog.schema_changes.announced(collection) or schema.record
         status, references = await self._gateway.schemas.status(collection), ReferenceStatus()
         if schema.record.foreign_keys:
             references = await self._gateway.references.status([collection], schema.revision)
-        return Response(200, _encode(_schema_model(schema, status, references)))
+        return Response(200, _encode(_schema_model(record, status, references)))
 
     async def set(self, call: Call) -> Response:
         """Set the schema of a collection, and return once every shard enforces it."""
@@ -101,7 +102,7 @@ class SchemaHandlers:
             await self._check_new_types(handle, Schema(record, 0))
             planned, extras = plan_schema(self._catalog, collection, record)
             status = SchemaStatus(True, False, 0, ())
-            outcome = 200, _encode(_schema_model(Schema(planned, 0), status, ReferenceStatus(is_checked=False)))
+            outcome = 200, _encode(_schema_model(planned, status, ReferenceStatus(is_checked=False)))
             quotas, added = self._gateway.storage_quotas, indexes.added_by(self._catalog, namespace, extras)
             async with quotas.admit_definition(namespace, planned, old), quotas.admit_indexes(namespace, added):
                 await self._catalog.set_schema(collection, planned, record_outcome(outcome).joined(extras))
@@ -130,9 +131,9 @@ class SchemaHandlers:
         call.query()
         call.path_values()
         # Not in the queue of the namespace, where a reader could delay the validation of writes.
-        schema = Schema(await self.parse(f"user {call.principal.user}", await call.body()), 0)
+        record = await self.parse(f"user {call.principal.user}", await call.body())
         status = SchemaStatus(False, False, 0, ())
-        return Response(200, _encode(_schema_model(schema, status, ReferenceStatus(is_checked=False))))
+        return Response(200, _encode(_schema_model(record, status, ReferenceStatus(is_checked=False))))
 
     async def drop(self, call: Call) -> Response:
         """Drop the schema of a collection."""
@@ -287,8 +288,7 @@ def _invalid(detail: str, pointer: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 
-def _schema_model(schema: Schema, status: SchemaStatus, references: ReferenceStatus) -> models.CollectionSchema:
-    record = schema.record
+def _schema_model(record: SchemaRecord, status: SchemaStatus, references: ReferenceStatus) -> models.CollectionSchema:
     state = "violated" if status.violations or references.violated else "valid"
     if not status.is_active:
         state = "beginning"

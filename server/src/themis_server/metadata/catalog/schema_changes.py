@@ -67,6 +67,8 @@ class StagedCollection(msgspec.Struct, frozen=True, omit_defaults=True):
     """The new ones. They are not staged, because a search would use their analyzers."""
     backfill: Backfill | None = None
     """Set while its existing documents may lack defaults of `schema`."""
+    interim: SchemaRecord | None = None
+    """What they satisfy meanwhile, if that is less than `schema`."""
 
 
 class StagedGraph(msgspec.Struct, frozen=True):
@@ -124,6 +126,7 @@ class StagedSchema(NamedTuple):
     """With one, a document that does not conform is judged as if it had the defaults."""
     dropped_indexes: tuple[int, ...]
     keys: Sequence[ForeignKey]
+    interim: SchemaRecord | None
 
     @staticmethod
     def of(collection: StagedCollection, keys: Iterable[ForeignKey] = ()) -> StagedSchema | None:
@@ -133,7 +136,7 @@ class StagedSchema(NamedTuple):
         schema = Schema(collection.schema, 0)
         schema.is_edge_schema = collection.model == "graph"
         own = [key for key in keys if key.child == collection.id] if collection.backfill else []
-        return StagedSchema(schema, collection.backfill, collection.dropped_indexes, own)
+        return StagedSchema(schema, collection.backfill, collection.dropped_indexes, own, collection.interim)
 
 
 class _Definition(NamedTuple):
@@ -262,6 +265,13 @@ class SchemaChanges:
         if staged is None or collection.schema is None or collection.schema.encoded != staged.schema.encoded:
             return None
         return staged.backfill
+
+    def announced(self, collection: Collection) -> SchemaRecord | None:
+        """Return the schema for clients and backups. It requires an attribute only once its backfill has ended."""
+        if collection.schema is None or not collection.schema.is_enforced:
+            return None
+        interim = None if self.pending_backfill(collection) is None else self.schemas[collection.id].interim
+        return interim or collection.schema.record
 
     def forget_proofs(self) -> None:
         """Have the shards validate for themselves, because documents may have been lost."""

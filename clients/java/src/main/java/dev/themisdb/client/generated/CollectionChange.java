@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param model its model. With it a missing collection is created; null if absent
  * @param options the options to set; null if absent
  * @param schema its schema, which all documents must satisfy. Unless the change is lenient, those
- *     that do not get its defaults after the publication; null if absent
+ *     that do not get its defaults, and only then does it require them; null if absent
  * @param dropSchema whether to drop its schema. Default: false; null if absent
  * @param indexes all its indexes. Those that foreign keys and graphs need are kept or added; null
  *     if absent
@@ -45,7 +45,7 @@ public record CollectionChange(
    * @param model its model. With it a missing collection is created; null if absent
    * @param options the options to set; null if absent
    * @param schema its schema, which all documents must satisfy. Unless the change is lenient, those
-   *     that do not get its defaults after the publication; null if absent
+   *     that do not get its defaults, and only then does it require them; null if absent
    * @param dropSchema whether to drop its schema. Default: false; null if absent
    * @param indexes all its indexes. Those that foreign keys and graphs need are kept or added; null
    *     if absent
