@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+import asyncio
 import importlib.util
 import json
 import subprocess
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from decimal import Decimal
 from typing import Any
 
 import pytest
 from mcp import Client
 from mcp.client.stdio import StdioServerParameters, stdio_client
 
-from themis import ThemisClient
+from themis import AsyncThemisClient, ThemisClient
 from themis_cli.assistants.truncation import RESULT_CHARS_MAX, truncate_rows
 
 pytestmark = pytest.mark.skipif(
@@ -143,6 +145,76 @@ async def test_it_may_be_allowed_to(endpoint: str, shop: str) -> None:
         (tool,) = [tool for tool in (await one.client.list_tools()).tools if tool.name == "query"]
         assert tool.annotations
         assert tool.annotations.destructive_hint
+
+
+async def test_no_tool_ignores_an_argument(endpoint: str, shop: str) -> None:
+    removal = {"text": "FOR u IN users REMOVE u IN users"}
+    calls = {
+        "list_collections": {},
+        "query": removal,
+        "explain": removal,
+        "search": {"collection": "users", "query": "a"},
+    }
+    async with assistant(endpoint, shop, "--write") as one:
+        for tool in (await one.client.list_tools()).tools:
+            assert tool.input_schema["additionalProperties"] is False
+            done, said = await one.call(tool.name, **calls[tool.name], database="staging")
+            assert not done
+            assert "no argument 'database'" in said
+            assert "namespace" in said
+        assert await one.read("query", text="RETURN LENGTH(users)") == {"rows": [2]}
+
+
+async def test_a_canceled_write_is_stopped(endpoint: str, shop: str) -> None:
+    text = "FOR u IN users FILTER SLEEP(25) == null REMOVE u IN users"
+
+    async def until_running(expected: bool) -> None:
+        async with asyncio.timeout(15):
+            while any([query.query == text for query in (await db.running_queries()).items]) != expected:
+                await asyncio.sleep(0.05)
+
+    async with assistant(endpoint, shop, "--write") as one, AsyncThemisClient(endpoint) as db:
+        call = asyncio.create_task(one.call("query", text=text))
+        await until_running(True)
+        call.cancel()
+        await until_running(False)
+        assert await one.read("query", text="RETURN LENGTH(users)") == {"rows": [2]}
+
+
+def test_numbers_keep_their_digits_in_both_directions(endpoint: str, shop: str) -> None:
+    numbers = ["1204.123456789012345678", "-0.1000000000000000000001", "18446744073709551617", "9007199254740993"]
+    values = f'{{"n": [{", ".join(numbers)}]}}'
+    insert = '"text": "INSERT {n: @n} INTO numbers RETURN NEW.n"'
+    greeting = {"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": {"name": "test", "version": "1"}}
+    command = [sys.executable, "-c", THEMIS, "mcp", "--url", endpoint, "--namespace", shop, "--write"]
+    # The protocol's client would round the numbers itself.
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
+
+        def ask(number: int, method: str, params: str) -> Any:
+            assert server.stdin
+            assert server.stdout
+            line = f'{{"jsonrpc": "2.0", "id": {number}, "method": "{method}", "params": {params}}}'
+            print(line, file=server.stdin, flush=True)
+            return json.loads(server.stdout.readline())["result"]
+
+        ask(0, "initialize", json.dumps(greeting))
+        for number, params in enumerate([values, json.dumps(values)], 1):  # some assistants quote objects
+            result = ask(number, "tools/call", f'{{"name": "query", "arguments": {{{insert}, "params": {params}}}}}')
+            assert json.loads(result["content"][0]["text"], parse_float=Decimal)["rows"] == [[*map(Decimal, numbers)]]
+    assert server.returncode == 0
+
+
+async def test_it_tells_how_to_read_a_time_series(endpoint: str, shop: str) -> None:
+    with ThemisClient(endpoint, namespace=shop) as db:
+        weather = db.collection("weather")
+        weather.append_points({"time": list(range(100)), "humidity": [61] * 100}, tags={"station": "north"})
+        weather.append_points({"time": [0], "sky": ["clear"]}, tags={"station": "south"})
+        weather.patch("station=south", {"owner": "Ann", "height": 3})
+    async with assistant(endpoint, shop) as one:
+        found = (await one.read("list_collections"))["collections"][-1]
+        of_series = {"station": "string", "owner": "string", "height": "number"}
+        assert found["point_fields"] == {"time": "number", "humidity": "number", "sky": "string", **of_series}
+        assert "POINTS(" in (one.client.instructions or "")
 
 
 async def test_results_are_truncated(endpoint: str, shop: str) -> None:

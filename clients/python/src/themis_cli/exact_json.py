@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import math
 from copy import copy
-from typing import Final, Self
+from typing import Final, Self, TypeVar
 
 import msgspec
 
-from themis import ThemisClient
+from themis import AsyncThemisClient, ThemisClient
 from themis._codec.exact_float import ExactFloat
 
 __all__ = ["QuotedNumber", "decode", "encode", "encode_canonically", "exact_client", "parse_fraction"]
+
+ClientT = TypeVar("ClientT", ThemisClient, AsyncThemisClient)
 
 
 class QuotedNumber(ExactFloat):
@@ -33,7 +35,7 @@ def parse_fraction(digits: str) -> float:
     return number if is_plain else ExactFloat(digits)
 
 
-def exact_client(client: ThemisClient) -> ThemisClient:
+def exact_client(client: ClientT) -> ClientT:
     """Return a view of a client whose results keep their digits."""
     view = copy(client)
     view._core = client._core.with_raw_numbers(parse_fraction)  # pyright: ignore[reportPrivateUsage]

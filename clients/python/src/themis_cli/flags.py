@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import argparse
 import os
+from typing import Any
 
 from themis import ThemisClient, TlsOptions
 from themis._core.options import DEFAULT_URL
 
-__all__ = ["add_connection_flags", "create_client"]
+__all__ = ["add_connection_flags", "client_arguments", "create_client"]
 
 
 def add_connection_flags(parser: argparse.ArgumentParser, *, takes_keys: bool = False) -> None:
@@ -33,11 +34,16 @@ def add_connection_flags(parser: argparse.ArgumentParser, *, takes_keys: bool = 
 
 def create_client(options: argparse.Namespace) -> ThemisClient:
     """Create a client from the flags and the environment. Raises ConfigurationError."""
+    return ThemisClient(**client_arguments(options))
+
+
+def client_arguments(options: argparse.Namespace) -> dict[str, Any]:
+    """Return the arguments of a blocking or an async client."""
     given = {"CA": options.ca, "CERT": options.cert, "KEY": options.tls_key}
     ca, cert, key = (path or os.environ.get(f"THEMIS_{name}") for name, path in given.items())
-    return ThemisClient(
-        options.url,
-        namespace=options.namespace or os.environ.get("THEMIS_NAMESPACE", "default"),
-        max_retries=3,  # also for failover: a command must report an outage long before its timeout
-        tls=TlsOptions(ca_file=ca, cert_file=cert, key_file=key) if ca or cert or key else None,
-    )
+    return {
+        "endpoints": options.url,
+        "namespace": options.namespace or os.environ.get("THEMIS_NAMESPACE", "default"),
+        "max_retries": 3,  # also for failover: a command must report an outage long before its timeout
+        "tls": TlsOptions(ca_file=ca, cert_file=cert, key_file=key) if ca or cert or key else None,
+    }

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from themis import Collection, ThemisClient, ThemisError
-from themis_cli.assistants.truncation import abridge, truncate_rows
+from themis import AsyncThemisClient, Collection, ThemisError
+from themis_cli.assistants.truncation import abridge, read_rows, truncate_rows
 
 __all__ = ["ReadOnlyError", "ToolBackend"]
 
@@ -21,6 +21,16 @@ FOR document IN @@collection
     SORT documents DESC
     LIMIT 200
     RETURN {field, type}"""
+_POINT_FIELDS: Final = """\
+FOR series IN @@collection
+  LIMIT 20
+  LET tags = KEEP(series, ATTRIBUTES(series, true)[* FILTER IS_STRING(series[CURRENT])])
+  FOR point IN (FOR one IN POINTS(@@collection, null, null, tags) LIMIT 20 RETURN one)
+    FOR name IN ATTRIBUTES(point)
+      COLLECT field = name, type = TYPENAME(point[name]) WITH COUNT INTO points
+      SORT points DESC
+      LIMIT 200
+      RETURN {field, type}"""
 
 
 class ReadOnlyError(ThemisError):
@@ -34,18 +44,18 @@ class ToolBackend:
         may_write: Whether queries may modify data.
     """
 
-    def __init__(self, client: ThemisClient, *, may_write: bool) -> None:
+    def __init__(self, client: AsyncThemisClient, *, may_write: bool) -> None:
         self._client = client
         self.may_write = may_write
 
-    def collections(self, namespace: str | None) -> dict[str, Any]:
+    async def collections(self, namespace: str | None) -> dict[str, Any]:
         """Describe the collections of a namespace, and list the other namespaces."""
         client = self._client_for(namespace)
-        names = {found.name: found for found in client.list_namespaces()}
-        found = client.list_collections() if client.namespace in names else []
+        names = {found.name: found for found in await client.list_namespaces()}
+        found = await client.list_collections() if client.namespace in names else []
         result: dict[str, Any] = {
             "namespace": client.namespace,
-            "collections": [_describe(client, collection) for collection in found[:_DESCRIBED_MAX]],
+            "collections": [await _describe(client, collection) for collection in found[:_DESCRIBED_MAX]],
             "other_namespaces": [name for name in names if name != client.namespace],
         }
         if client.namespace in names:
@@ -54,27 +64,29 @@ class ToolBackend:
             result["more_collections"] = others
         return result
 
-    def query(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> dict[str, Any]:
+    async def query(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> dict[str, Any]:
         """Run a query and return as many rows as fit in a result. Raises ThemisError."""
         client = self._client_for(namespace)
         if not self.may_write:
-            self._check_read_only(client, text, params)
-        with client.with_options(batch_size=_ROWS).stream(text, params) as rows:
-            result = truncate_rows(rows)
+            await self._check_read_only(client, text, params)
+        async with client.with_options(batch_size=_ROWS).stream(text, params) as rows:
+            result = truncate_rows(await read_rows(rows))
             if rows.warnings:
                 result["warnings"] = [str(warning) for warning in rows.warnings]
             if rows.stats is not None and rows.stats.writes_executed:
                 result["documents_written"] = rows.stats.writes_executed
         return result
 
-    def explain(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> str:
+    async def explain(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> str:
         """Return the execution plan of a query. Raises ThemisError."""
-        return str(self._client_for(namespace).explain(text, params))
+        return str(await self._client_for(namespace).explain(text, params))
 
-    def search(self, collection: str, query: str, options: Mapping[str, Any], namespace: str | None) -> dict[str, Any]:
+    async def search(
+        self, collection: str, query: str, options: Mapping[str, Any], namespace: str | None
+    ) -> dict[str, Any]:
         """Search a collection and return as many hits as fit in a result. Raises ThemisError."""
         client = self._client_for(namespace)
-        found = client.search(collection, query, highlight=True, array_matching="elements", **options)
+        found = await client.search(collection, query, highlight=True, array_matching="elements", **options)
         hits = [
             {"score": hit.score, "highlights": hit.highlights, "document": abridge(hit.document)} for hit in found.hits
         ]
@@ -86,26 +98,32 @@ class ToolBackend:
             result["warnings"] = [warning.message for warning in found.warnings]
         return result
 
-    def _client_for(self, namespace: str | None) -> ThemisClient:
+    def _client_for(self, namespace: str | None) -> AsyncThemisClient:
         return self._client if namespace is None else self._client.with_options(namespace=namespace)
 
     @staticmethod
-    def _check_read_only(client: ThemisClient, text: str, params: Mapping[str, Any] | None) -> None:
-        written = [
-            collection.name for collection in client.explain(text, params).collections if collection.access == "write"
-        ]
-        if written:
+    async def _check_read_only(client: AsyncThemisClient, text: str, params: Mapping[str, Any] | None) -> None:
+        plan = await client.explain(text, params)
+        if written := [collection.name for collection in plan.collections if collection.access == "write"]:
             raise ReadOnlyError(
                 f"This query would modify {', '.join(written)}, but this server is read-only. To allow writes, start "
                 "it as: themis mcp --write"
             )
 
 
-def _describe(client: ThemisClient, collection: Collection) -> dict[str, Any]:
+async def _describe(client: AsyncThemisClient, collection: Collection) -> dict[str, Any]:
     """Describe a collection: its model, document count and sampled attribute types."""
+    count = (await client.count_collection(collection.name)).count
+    described = {"name": collection.name, "model": collection.model, "documents": count}
+    described["fields"] = await _sample_types(client, _FIELDS, collection)
+    if collection.model == "timeseries":
+        described["point_fields"] = await _sample_types(client, _POINT_FIELDS, collection)
+    return described
+
+
+async def _sample_types(client: AsyncThemisClient, query: str, collection: Collection) -> dict[str, str]:
     fields: dict[str, str] = {}
-    for found in client.query(_FIELDS, {"@collection": collection.name}):
+    for found in await client.query(query, {"@collection": collection.name}):
         before = fields.get(found["field"])
         fields[found["field"]] = found["type"] if before is None else f"{before} or {found['type']}"
-    count = client.count_collection(collection.name).count
-    return {"name": collection.name, "model": collection.model, "documents": count, "fields": fields}
+    return fields

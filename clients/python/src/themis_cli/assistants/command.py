@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import argparse
+import asyncio
 import sys
 import warnings
 from typing import Final
 
-from themis import QueryWarning, ThemisError
+from themis import AsyncThemisClient, QueryWarning, ThemisError
 from themis_cli.assistants.backend import ToolBackend
-from themis_cli.flags import add_connection_flags, create_client
+from themis_cli.exact_json import exact_client
+from themis_cli.flags import add_connection_flags, client_arguments
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
@@ -35,10 +37,14 @@ def run(options: argparse.Namespace) -> int:
         print(f"themis mcp needs an optional dependency ({error}): pip install 'themis-python[mcp]'", file=sys.stderr)
         return 1
     warnings.simplefilter("ignore", QueryWarning)  # included in the tool results instead
+
+    async def serve() -> None:
+        async with AsyncThemisClient(**client_arguments(options)) as client:
+            limited = exact_client(client).with_options(timeout=_TIMEOUT_S, max_runtime_ms=_TIMEOUT_S * 1000)
+            await create_server(ToolBackend(limited, may_write=options.write)).run_stdio_async()
+
     try:
-        with create_client(options) as client:
-            limited = client.with_options(timeout=_TIMEOUT_S, max_runtime_ms=_TIMEOUT_S * 1000)
-            create_server(ToolBackend(limited, may_write=options.write)).run()
+        asyncio.run(serve())
     except ThemisError as error:
         print(error, file=sys.stderr)
         return 1

@@ -2,18 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import AsyncIterable, Iterable, Sequence
 from typing import Any, Final, cast
 
 from themis_cli import exact_json
 
-__all__ = ["RESULT_CHARS_MAX", "abridge", "truncate_rows"]
+__all__ = ["RESULT_CHARS_MAX", "abridge", "read_rows", "truncate_rows"]
 
 RESULT_CHARS_MAX: Final = 20_000
 """The maximum number of characters of rows in a result: a few thousand tokens."""
 
 _TEXT_CHARS_MAX: Final = 500
 _ELEMENTS_MAX: Final = 20
+
+
+async def read_rows(stream: AsyncIterable[Any]) -> list[Any]:
+    """Return the rows that fit into a result, and the first one that does not."""
+    rows: list[Any] = []
+    budget = RESULT_CHARS_MAX
+    async for row in stream:
+        rows.append(row)
+        if (budget := budget - len(exact_json.encode(row).decode())) < 0:
+            break
+    return rows
 
 
 def truncate_rows(
