@@ -1276,3 +1276,27 @@
   replace: "("
   cases:
   - integration/access/test_query_tokens.py::test_a_revocation_ends_a_request_that_is_running
+
+- name: every-local-user-is-the-owner
+  about: "Another user of the machine needs no token."
+  file: themis_server/api/local_trust.py
+  find: "connection is not None and is_from_owner(connection)"
+  replace: "True"
+  cases:
+  - integration/access/test_other_users.py::test_another_user_needs_a_token_and_has_only_its_grants[open]
+
+- name: proxy-is-the-owner
+  about: "A proxy passes on the trust of its user."
+  file: themis_server/api/local_trust.py
+  find: " and request.headers.keys().isdisjoint(self._proxy_headers)"
+  replace: ""
+  cases:
+  - integration/access/test_other_users.py::test_a_proxy_of_the_owner_is_not_the_owner[Via]
+
+- name: untrusted-caller-is-not-marked
+  about: "In the mode open, a known token of another user reads any namespace by its URNs."
+  file: themis_server/api/gate.py
+  find: "replace(principal, is_untrusted=True) if is_untrusted else principal"
+  replace: "principal"
+  cases:
+  - integration/access/test_other_users.py::test_the_access_table_holds_for_others_in_the_mode_open[getEntity]

@@ -14,6 +14,7 @@ __all__ = ["append_to", "events"]
 def append_to(path: Path) -> BinaryIO:
     """Open a log for appending, terminating any partial line left by a killed process."""
     path.parent.mkdir(parents=True, exist_ok=True)
+    path.touch(mode=0o600)  # it may hold the texts of queries
     log = path.open("a+b")
     if log.tell() > 0:
         log.seek(-1, 2)
