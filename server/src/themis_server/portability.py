@@ -384,6 +384,7 @@ def peer_uid(connection: socket.socket) -> int | None:
     """
     if not _IS_LINUX:
         return None
+    found: _TcpSocket | None
     try:
         family, theirs, ours = connection.family, connection.getpeername(), connection.getsockname()
         try:

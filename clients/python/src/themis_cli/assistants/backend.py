@@ -114,7 +114,7 @@ class ToolBackend:
 async def _describe(client: AsyncThemisClient, collection: Collection) -> dict[str, Any]:
     """Describe a collection: its model, document count and sampled attribute types."""
     count = (await client.count_collection(collection.name)).count
-    described = {"name": collection.name, "model": collection.model, "documents": count}
+    described: dict[str, Any] = {"name": collection.name, "model": collection.model, "documents": count}
     described["fields"] = await _sample_types(client, _FIELDS, collection)
     if collection.model == "timeseries":
         described["point_fields"] = await _sample_types(client, _POINT_FIELDS, collection)

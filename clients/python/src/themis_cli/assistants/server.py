@@ -55,8 +55,8 @@ class StrictServer(MCPServer[Any]):
 
     async def run_stdio_async(self) -> None:
         """Serve until standard input is closed."""
-        async with stdio_server(cast("anyio.AsyncFile[str]", _messages())) as streams:
-            await self._lowlevel_server.run(*streams, self._lowlevel_server.create_initialization_options())
+        async with stdio_server(cast("anyio.AsyncFile[str]", _messages())) as (reads, writes):
+            await self._lowlevel_server.run(reads, writes, self._lowlevel_server.create_initialization_options())
 
 
 def _parse_integer(digits: str) -> int | Decimal:
