@@ -47,9 +47,10 @@ __all__ = [
     "AttributeReader",
     "AttributeScan",
     "ConfState",
+    "DecimalOperator",
+    "Decimals",
     "DocumentWriter",
     "EntryWriter",
-    "FloatParser",
     "Group",
     "KeySet",
     "Matrix",
@@ -71,6 +72,7 @@ __all__ = [
     "describe_entry",
     "describe_message",
     "entry_index_term",
+    "may_have_long_decimal",
     "message_snapshot",
     "read_samples",
 ]
@@ -590,8 +592,10 @@ class DocumentWriter:
 class EntryWriter:
     """Computes the index entries that a write changes, for values that are not nested, escaped or very large."""
 
-    def __new__(cls, reader: AttributeReader, indexes: Sequence[tuple[bytes, Sequence[int], bool]]) -> EntryWriter:
-        """Create a writer; each index is (key prefix, attribute numbers, whether it is sparse)."""
+    def __new__(
+        cls, reader: AttributeReader, indexes: Sequence[tuple[bytes, Sequence[int], bool, bool]]
+    ) -> EntryWriter:
+        """Create a writer; each index is (key prefix, attribute numbers, whether it is sparse, and legacy)."""
     def write(self, uuid: bytes, before: bytes | None, after: bytes | None, pending: dict[bytes, bytes | None]) -> bool:
         """Add the deleted (None) and inserted (empty) index keys to `pending`, given an entity's stored forms.
 
@@ -748,12 +752,25 @@ class Merge:
         """Skip all rows, and return the number of their distinct keys."""
 
 @final
-class FloatParser:
-    """Parses the JSON fractions that a double reproduces digit for digit."""
+class Decimals:
+    """Makes the numbers of `themis_server.storage.exact_json`, and adds them exactly."""
 
-    def __new__(cls, otherwise: Callable[[str], float]) -> FloatParser: ...
+    def __new__(cls, exact: type[float], long: type[float], otherwise: Callable[[str], float]) -> Decimals:
+        """Instances of the classes get the attribute `text`: `long` if their double rounds it, otherwise `exact`."""
     def parse(self, text: str, /) -> float:
-        """Return a float, or what `otherwise` makes of any other text."""
+        """Return a float if it is printed as this fraction, else an instance; `otherwise` parses unusual texts."""
+    def sum(self, numbers: Iterable[Any], /) -> int | float | None:
+        """Return the exact sum; None if a value is no number, or if it or the sum is unusually large, small or long."""
+
+class DecimalOperator:
+    """An exact `+`, `-` or `*`."""
+
+    def __new__(cls, decimals: Decimals, symbol: str, otherwise: Callable[[Any, Any, Any], Any]) -> DecimalOperator: ...
+    def apply(self, run: Any, left: Any, right: Any, /) -> Any:
+        """Return the result; where `Decimals.sum` would give up, that of `otherwise` for the same arguments."""
+
+def may_have_long_decimal(json: bytes, /) -> bool:
+    """Return False only if JSON has no fraction that its double rounds."""
 
 class LevenshteinAutomaton:
     """Accepts the terms within some edits of a word. Swapping two adjacent characters is one edit."""

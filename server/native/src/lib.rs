@@ -2,6 +2,7 @@
 //!
 //! - `raft`: a binding to the Raft core of tikv/raft-rs.
 //! - `json`: reads attributes of stored documents and writes result rows and index entries, without building objects.
+//!   It also calculates with decimals.
 //! - `rows`: sorts, groups and deduplicates a query's rows in packed form.
 //! - `terms`: the term dictionary of a full-text index, and fuzzy matching.
 //! - `vector`: distance kernels and top-k ranking.
@@ -22,9 +23,10 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add("__version__", env!("CARGO_PKG_VERSION"))?;
     module.add_class::<json::AttributeReader>()?;
     module.add_class::<json::AttributeScan>()?;
+    module.add_class::<json::DecimalOperator>()?;
+    module.add_class::<json::Decimals>()?;
     module.add_class::<json::DocumentWriter>()?;
     module.add_class::<json::EntryWriter>()?;
-    module.add_class::<json::FloatParser>()?;
     module.add_class::<rows::KeySet>()?;
     module.add_class::<rows::Merge>()?;
     module.add_class::<rows::RunBuilder>()?;
@@ -36,5 +38,6 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<vector::PreFilter>()?;
     module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
     module.add_function(wrap_pyfunction!(json::is_ordinary_document, module)?)?;
+    module.add_function(wrap_pyfunction!(json::may_have_long_decimal, module)?)?;
     raft::register(module)
 }

@@ -6,14 +6,15 @@ use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyDict};
 
+use super::decimals::is_short;
 use super::literal::{self, Literal};
 use super::{AttributeReader, Document};
 
 const BYTES_MAX: usize = 1024;
 const SIGN: u64 = 1 << 63;
 
-/// An index: its key prefix, its attribute numbers, and whether it is sparse.
-type Index = (Vec<u8>, Vec<usize>, bool);
+/// An index: its key prefix, its attribute numbers, whether it is sparse, and whether it has the legacy format.
+type Index = (Vec<u8>, Vec<usize>, bool, bool);
 
 /// Writes the entries of some indexes of one collection.
 #[pyclass(frozen, module = "themis_native")]
@@ -26,7 +27,7 @@ pub struct EntryWriter {
 impl EntryWriter {
     #[new]
     fn new(reader: Py<AttributeReader>, indexes: Vec<Index>) -> PyResult<Self> {
-        let mut used = indexes.iter().flat_map(|(_, attributes, _)| attributes);
+        let mut used = indexes.iter().flat_map(|(_, attributes, ..)| attributes);
         if used.any(|&attribute| attribute >= reader.get().names.count()) {
             return Err(PyValueError::new_err(
                 "an index refers to an attribute that the reader does not read",
@@ -72,14 +73,14 @@ impl EntryWriter {
         let text = reader.open(stored, &mut document)?;
         let value = |attribute| match text.get(reader.place(text, &mut document, attribute)?)? {
             [] => Some(Literal::Null),
-            written => literal::read(written),
+            written => literal::read(written).filter(|one| !matches!(one, Literal::Float(_)) || is_short(written)),
         };
         (0..reader.names.count()).map(value).collect()
     }
 }
 
 /// Build an entity's key in an index; empty if it has no entry.
-fn key((prefix, attributes, is_sparse): &Index, values: &[Literal<'_>], uuid: &[u8], key: &mut Vec<u8>) {
+fn key((prefix, attributes, is_sparse, _is_legacy): &Index, values: &[Literal<'_>], uuid: &[u8], key: &mut Vec<u8>) {
     key.clear();
     if values.is_empty() || (*is_sparse && attributes.iter().any(|&at| values[at] == Literal::Null)) {
         return;

@@ -3,8 +3,9 @@
 //! A double is printed in the shortest form that identifies it, so `19.9` survives, and `19.90` does not.
 
 use pyo3::prelude::*;
-use pyo3::types::{PyList, PyString};
+use pyo3::types::PyList;
 
+use super::scaled::Scaled;
 use super::swar::non_digit;
 use crate::objects;
 
@@ -15,7 +16,7 @@ const COEFFICIENT_LIMIT: u64 = 10u64.pow(17);
 /// The largest power of ten that is a double.
 const EXACT_SCALE_MAX: usize = 22;
 /// As far as they leave room for a mantissa in 128 bits.
-const POWERS_OF_FIVE: [u128; 32] = {
+pub const POWERS_OF_FIVE: [u128; 32] = {
     let mut powers = [1; 32];
     let mut at = 1;
     while at < powers.len() {
@@ -25,26 +26,16 @@ const POWERS_OF_FIVE: [u128; 32] = {
     powers
 };
 
-/// Parses fractions for a JSON decoder.
-#[pyclass(frozen, module = "themis_native")]
-pub struct FloatParser {
-    otherwise: Py<PyAny>,
-}
-
-#[pymethods]
-impl FloatParser {
-    #[new]
-    fn new(otherwise: Py<PyAny>) -> Self {
-        FloatParser { otherwise }
+/// Return the double of a decimal with at most 15 digits, and whether it is printed with the same places.
+#[inline(always)]
+pub fn of_short(number: Scaled) -> Option<(f64, bool)> {
+    let (size, scale) = (u64::try_from(number.coefficient.unsigned_abs()).ok()?, number.scale);
+    if size >= DISTINCT_BELOW || scale as usize > EXACT_SCALE_MAX {
+        return None;
     }
-
-    #[pyo3(signature = (text, /))]
-    fn parse(&self, text: &Bound<'_, PyString>) -> PyResult<Py<PyAny>> {
-        match read(text.to_str()?.as_bytes()) {
-            Some((value, [])) => objects::float(text.py(), value),
-            _ => self.otherwise.call1(text.py(), (text,)),
-        }
-    }
+    let value = halved(size as f64 / POWERS_OF_FIVE[scale as usize] as u64 as f64, scale);
+    let prints_alike = scale == 1 || (scale > 1 && size % 10 != 0 && value >= 1e-5);
+    Some((if number.coefficient < 0 { -value } else { value }, prints_alike))
 }
 
 /// Parse an array of such fractions, as an embedding is; None for any other value.

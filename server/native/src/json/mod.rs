@@ -7,11 +7,13 @@
 //!                  +--------+-> `otherwise`, the fallback for entities that this reader does not support
 //! ```
 
+mod decimals;
 mod entries;
 mod floats;
 mod header;
 mod literal;
 mod samples;
+mod scaled;
 mod scan;
 mod search;
 mod swar;
@@ -27,8 +29,8 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
 use crate::objects;
+pub use decimals::{may_have_long_decimal, DecimalOperator, Decimals};
 pub use entries::EntryWriter;
-pub use floats::FloatParser;
 use literal::Literal;
 pub use samples::read_samples;
 pub use scan::AttributeScan;

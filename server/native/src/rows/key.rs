@@ -2,7 +2,10 @@
 //!
 //! No key is a prefix of another, so keys can be concatenated, and inverting one reverses its order.
 
+use std::cmp::Ordering;
+
 use pyo3::exceptions::{PyRecursionError, PyTypeError};
+use pyo3::intern;
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyList, PyString};
 
@@ -54,7 +57,7 @@ fn write_value(out: &mut Vec<u8>, value: &Bound<'_, PyAny>, depth: usize) -> PyR
     } else if let Ok(integer) = value.cast_exact::<PyInt>() {
         write_integer(out, integer)
     } else if let Ok(float) = value.cast::<PyFloat>() {
-        write_number(out, float.value(), 0)
+        write_float(out, float)
     } else if value.is_none() {
         put(out, &[NULL])
     } else if let Ok(flag) = value.cast_exact::<PyBool>() {
@@ -87,32 +90,53 @@ fn write_string(out: &mut Vec<u8>, text: &Bound<'_, PyString>) -> PyResult<()> {
     Ok(())
 }
 
-/// An integer is the nearest double, followed by the key of the remainder if there is one.
 fn write_integer(out: &mut Vec<u8>, integer: &Bound<'_, PyInt>) -> PyResult<()> {
     if let Ok(small) = integer.extract::<i64>() {
-        let remainder = (i128::from(small) - small as f64 as i128) as i64;
-        write_number(out, small as f64, remainder.signum() as i8)?;
-        return match remainder {
-            0 => Ok(()),
-            _ => write_number(out, remainder as f64, 0),
-        };
+        let side = i128::from(small).cmp(&(small as f64 as i128));
+        return write_number(out, small as f64, side, || Ok(small.to_string()));
     }
     let nearest: f64 = integer.extract()?;
-    let remainder = integer.sub(integer.get_type().call1((nearest,))?)?;
-    let sign = remainder.compare(0)? as i8;
-    write_number(out, nearest, sign)?;
-    match sign {
-        0 => Ok(()),
-        _ => write_integer(out, remainder.cast()?),
-    }
+    write_number(out, nearest, integer.compare(nearest)?, || integer.repr()?.extract())
 }
 
-fn write_number(out: &mut Vec<u8>, nearest: f64, remainder_sign: i8) -> PyResult<()> {
+/// Subclasses of float are the numbers of `storage/exact_json.py`.
+fn write_float(out: &mut Vec<u8>, float: &Bound<'_, PyFloat>) -> PyResult<()> {
+    let side = match float.is_exact_instance_of::<PyFloat>() {
+        true => 0,
+        false => float.getattr(intern!(float.py(), "side"))?.extract::<i8>()?,
+    };
+    write_number(out, float.value(), side.cmp(&0), || float.repr()?.extract())
+}
+
+/// A number is the nearest double and the side of it on which it lies; if on either, its digits follow.
+#[inline(always)]
+fn write_number(out: &mut Vec<u8>, nearest: f64, side: Ordering, text: impl Fn() -> PyResult<String>) -> PyResult<()> {
     let bits = (nearest + 0.0).to_bits(); // -0.0 becomes 0.0
     let ordered = if nearest < 0.0 { !bits } else { bits | 1 << 63 };
     put(out, &[NUMBER])?;
     put(out, &ordered.to_be_bytes())?;
-    put(out, &[(remainder_sign + 1) as u8])
+    put(out, &[(side as i8 + 1) as u8])?;
+    match side {
+        Ordering::Equal => Ok(()),
+        _ => write_digits(out, &text()?),
+    }
+}
+
+/// Write the magnitude and the significant digits of a number other than 0, inverted if it is negative.
+fn write_digits(out: &mut Vec<u8>, text: &str) -> PyResult<()> {
+    let (start, unsigned) = (out.len(), text.trim_start_matches('-'));
+    let (mantissa, exponent) = unsigned.split_once('e').unwrap_or((unsigned, "0"));
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let digits = [whole, fraction].concat();
+    let significant = digits.trim_start_matches('0');
+    let magnitude = exponent.parse::<i64>()? + significant.len() as i64 - fraction.len() as i64;
+    put(out, &(magnitude ^ i64::MIN).to_be_bytes())?;
+    put(out, significant.trim_end_matches('0').as_bytes())?;
+    put(out, &[END])?;
+    if unsigned.len() < text.len() {
+        out[start..].iter_mut().for_each(|byte| *byte = !*byte);
+    }
+    Ok(())
 }
 
 /// Trailing nulls do not count.

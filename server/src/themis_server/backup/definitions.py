@@ -16,6 +16,7 @@ from themis_server.metadata.catalog.records import CollectionRecord, IndexesReco
 from themis_server.metadata.catalog.registry import Registry
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.ddl.indexes import record_of
 
 R = TypeVar("R", bound=msgspec.Struct)
 
@@ -138,7 +139,7 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
                 pending_fence=None,
                 cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
             ),
-            catalog.indexes[one.id].record.published() if one.id in catalog.indexes else IndexesRecord(),
+            replace(record_of(catalog, one.id).published(), successor=None),
             catalog.schema_changes.announced(one),
         )
         for one in sorted(collections, key=lambda one: one.id)

@@ -1,9 +1,13 @@
-"""An index build as a job. It fills the claims and copies, and waits for the shards' entries or the nodes' files."""
+"""An index build as a job. It fills the claims and copies, and waits for the shards' entries or the nodes' files.
+
+The job of a legacy index builds its successor, once the upgrade of the cluster is finalized.
+"""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from itertools import islice
 from typing import Final, Protocol
 
 from themis_server.clock import Clock
@@ -27,6 +31,8 @@ from themis_server.shard.background.index_build import IndexBuilder
 
 _PARALLEL_MAX: Final = 4
 """A step mostly waits for round trips and commits, which concurrent steps share."""
+_UPGRADES_MAX: Final = 8
+"""So many legacy indexes are upgraded at a time. Each takes twice its space and its writes meanwhile."""
 _MEASURE_EVERY_S: Final = 1.0
 _IS_FIRST: Final = "is_first"
 
@@ -79,6 +85,8 @@ class IndexBuildResumer(Resumer):
         self._catalog_lock = asyncio.Lock()
         self._unbuilt: dict[int, list[Job]] = {}
         """By collection, the jobs for unfinished claims and copies, and for the successors of an implicit index."""
+        self._legacy: dict[int, Job] = {}
+        """By collection, the job for the next index to upgrade."""
         self._new = NewIndexes(catalog, self._is_built_here, clock)
         self._changed = set(catalog.by_id)
         catalog.subscribers.append(self._changed)
@@ -87,6 +95,9 @@ class IndexBuildResumer(Resumer):
 
     def is_paused(self, collection_id: int, number: int) -> bool:
         """Whether the build of an index is paused, or the schema change that stages it."""
+        successor = indexes.record_of(self._catalog, collection_id).successor
+        if successor is not None and successor.number == number:
+            number = successor.predecessor
         if (change := self._catalog.schema_changes.building.get(collection_id)) and not self._index(
             collection_id, number
         ):
@@ -98,13 +109,20 @@ class IndexBuildResumer(Resumer):
         self._new.refresh()
         while self._changed:
             self._unbuilt.pop(collection_id := self._changed.pop(), None)
-            if (collection := self._catalog.by_id.get(collection_id)) is not None:
+            collection = self._catalog.by_id.get(collection_id)
+            if collection is not None and (legacy := self._next_to_upgrade(collection)) is not None:
+                self._legacy[collection_id] = self._job(collection, legacy)
+            else:
+                self._legacy.pop(collection_id, None)
+            if collection is not None:
                 self._new.observe(collection)
                 routed = [index for index in (*collection.unique, *collection.global_indexes) if not index.is_staged]
                 if unbuilt := [*[index for index in routed if not index.is_built], *self._successors(collection)]:
                     self._unbuilt[collection_id] = [self._job(collection, index) for index in unbuilt]
         for jobs in self._unbuilt.values():
             yield from jobs
+        if self._legacy and not self._catalog.creates_legacy_indexes():
+            yield from islice(self._legacy.values(), _UPGRADES_MAX)
         for collection_id, number in (*self._local.unfinished(), *self._searches.unfinished()):
             if (found := self._index(collection_id, number)) is not None and found[1].failure is None:
                 yield self._job(*found)
@@ -119,9 +137,16 @@ class IndexBuildResumer(Resumer):
             collection, index = found
             if (failure := index.failure or (index.violation if index.is_built else None)) is not None:
                 raise JobFailedError(failure.detail)
+            if index == self._next_to_upgrade(collection) and not self._catalog.creates_legacy_indexes():
+                if (successor := await self._successor(collection, index)) is None:
+                    continue
+                index = successor
             if index.is_built:
                 async with self._polling:
                     if await self._measure(execution, collection, index) == 1:
+                        if index.is_staged:
+                            await self._finish_upgrade(collection, index)
+                            continue
                         await self._drop_implicit(collection, index)
                         return
                     await execution.sleep(_MEASURE_EVERY_S)
@@ -141,6 +166,29 @@ class IndexBuildResumer(Resumer):
                 await execution.checkpoint()
         raise JobCanceledError("the index was dropped, or its collection was dropped, truncated or converted")
 
+    def _next_to_upgrade(self, collection: Collection) -> IndexRecord | None:
+        if collection.record.staged_for:
+            return None
+        return indexes.next_to_upgrade(indexes.record_of(self._catalog, collection.id))
+
+    async def _successor(self, collection: Collection, legacy: IndexRecord) -> IndexRecord | None:
+        """Return the index that is being built in place of a legacy one; None if the catalog has to be read again."""
+        successor = indexes.record_of(self._catalog, collection.id).successor
+        if successor is None or successor.predecessor != legacy.number:
+            async with self._catalog_lock:
+                await indexes.begin_upgrade(self._catalog, collection, legacy)
+            return None
+        if successor.failure is not None:
+            await self._finish_upgrade(collection, successor)
+            raise JobFailedError(
+                f"{legacy.name} stays in force in the format of release 0.7: {successor.failure.detail}"
+            )
+        return successor
+
+    async def _finish_upgrade(self, collection: Collection, successor: IndexRecord) -> None:
+        async with self._catalog_lock:
+            await self._remove_dropped(await indexes.finish_upgrade(self._catalog, collection, successor))
+
     def _successors(self, collection: Collection) -> list[IndexRecord]:
         if collection.record.staged_for:  # a restore or a conversion expects the indexes that it has created
             return []
@@ -159,6 +207,9 @@ class IndexBuildResumer(Resumer):
 
     def blocks_writes(self, job: Job) -> bool:
         """Whether a foreign key needs the index: no parent can be deleted until it is built."""
+        found = self._find(job)
+        if found is not None and found[0].successor and found[1] == self._next_to_upgrade(found[0]):
+            return False
         keys = self._catalog.foreign_keys.by_child.get(job.collection_id, ())
         return any([key.index == job.payload["index"] for key in keys])
 
@@ -246,7 +297,7 @@ class IndexBuildResumer(Resumer):
         if (collection := self._catalog.by_id.get(collection_id)) is None:
             return None
         defined = indexes.indexes_of(self._catalog, collection)
-        return next(((collection, index) for index in defined if index.number == number), None)
+        return next(((collection, index) for index in defined if number in (index.number, index.predecessor)), None)
 
 
 def _is_part_of_other_work(collection: Collection, index: IndexRecord) -> bool:

@@ -78,7 +78,7 @@ def suggest_indexes(statement: Statement, run: Run) -> list[IndexSuggestion]:
 
 
 def _hypothetical(fields: Fields, number: int = 1) -> Index:
-    return Index(-number, fields, inputs=inputs_of(fields, ""))
+    return Index(-number, fields, inputs=inputs_of(fields, ""), is_legacy=False)
 
 
 class _HypotheticalStore:

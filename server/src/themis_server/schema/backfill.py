@@ -10,7 +10,6 @@ from functools import lru_cache
 from typing import Any
 
 import msgspec
-import orjson
 
 from themis_server.schema.generated import UUID, generate_attributes, sequence_of
 from themis_server.schema.sql_types import cast_attributes, declared_types
@@ -63,5 +62,5 @@ def required_attributes(schema: Mapping[str, Any] | None) -> list[str]:
 
 @lru_cache(maxsize=64)
 def _parse(constants: str) -> dict[str, Any]:
-    parsed: dict[str, Any] = orjson.loads(constants)  # the parser of documents, so that equal values have equal claims
+    parsed: dict[str, Any] = exact_json.decode_value(constants)
     return parsed

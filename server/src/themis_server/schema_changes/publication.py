@@ -153,9 +153,12 @@ class Publication:
             elif not index.is_staged or index.failure is None:
                 kept.append(replace(index, is_staged=False))
         # The index that was to serve the primary key may have failed, in a lenient change.
-        published = key_index.completed(
-            replace(stored, indexes=tuple(kept), key_fields=staged.key_fields), self._now_ms
-        )
+        published = replace(stored, indexes=tuple(kept), key_fields=staged.key_fields)
+        published = key_index.completed(published, self._now_ms, is_legacy=self._catalog.creates_legacy_indexes())
+        if (successor := published.successor) is not None and successor not in published.maintained:
+            published = replace(published, successor=None)
+            self.operations += map(begin_removal, successor.hidden_ids)
+            self._obsolete += successor.hidden_ids
         if published != stored:
             self.compares[indexes_key(collection)] = 0 if cached is None else cached.revision
             self.operations.append(_put(indexes_key(collection), published))

@@ -21,7 +21,7 @@ from themis_server.query.indexing.extractor import EntryExtractor as EntryReader
 from themis_server.query.indexing.extractor import document_key
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import BackfillIndex, SetIndexes
-from themis_server.storage import attributes, keys
+from themis_server.storage import attributes, exact_json, keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.keys import UUID_BYTES
 
@@ -91,13 +91,15 @@ _NO_INDEXES: Final = _CollectionIndexes([], (), lambda _: ())
 def _writer(indexes: Sequence[_ActiveIndex]) -> _WritePlain | None:
     """Return the native entry writer for the plain indexes; None if there are none."""
     plain = [
-        (active.prefix, index.fields, index.sparse) for active in indexes if (index := active.built.index).is_plain
+        (active.prefix, index.fields, index.sparse, index.is_legacy)
+        for active in indexes
+        if (index := active.built.index).is_plain
     ]
     return attributes.entry_writer(plain).write if plain else None
 
 
 def _values(texts: Sequence[bytes]) -> list[Any]:
-    found: list[Any] = orjson.loads(b"[%b]" % b",".join(texts))
+    found: list[Any] = exact_json.decode_value(b"[%b]" % b",".join(texts))
     return found
 
 

@@ -40,6 +40,7 @@ need them.
    - an intent can announce the writes of a commit, which discards it
    - sorted runs are ingested (see `ingestion`)
 6  release 0.8
+   - an index that is not legacy tells long decimals apart, and its expressions calculate exactly
 """
 
 from __future__ import annotations
@@ -66,6 +67,7 @@ RECORD_POOLS: Final = 5
 FENCED_READS: Final = 5
 ANNOUNCEMENTS: Final = 5
 SORTED_RUNS: Final = 5
+EXACT_INDEXES: Final = 6
 NEWEST: Final = 6
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
 """The release that all nodes must run before each rules version is activated."""

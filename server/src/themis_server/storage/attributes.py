@@ -41,10 +41,13 @@ def writer(collection: str) -> DocumentWriter:
     return DocumentWriter(collection, values.parse_header)
 
 
-def entry_writer(indexes: Sequence[tuple[bytes, Sequence[str], bool]]) -> EntryWriter:
-    """Return a writer that maintains index entries, given each index's key prefix, attributes and sparse flag."""
-    names = list(dict.fromkeys([name for _, attributes, _ in indexes for name in attributes]))
-    numbered = [(prefix, list(map(names.index, attributes)), is_sparse) for prefix, attributes, is_sparse in indexes]
+def entry_writer(indexes: Sequence[tuple[bytes, Sequence[str], bool, bool]]) -> EntryWriter:
+    """Return a writer that maintains index entries, given each index's key prefix, attributes and flags."""
+    names = list(dict.fromkeys([name for _, attributes, *_ in indexes for name in attributes]))
+    numbered = [
+        (prefix, list(map(names.index, attributes)), is_sparse, is_legacy)
+        for prefix, attributes, is_sparse, is_legacy in indexes
+    ]
     return EntryWriter(text_reader(names), numbered)
 
 

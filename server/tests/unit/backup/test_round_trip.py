@@ -330,9 +330,10 @@ _COVERED = {
     "ConversionHistory": "first_id min_version former",
     "ChangeLog": "id start events_until recovery",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images",
-    "IndexesRecord": "next_number indexes key_fields",
+    "IndexesRecord": "next_number indexes key_fields successor",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
-    "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit",
+    "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit "
+    "is_legacy predecessor stays_legacy",
     "Backfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",

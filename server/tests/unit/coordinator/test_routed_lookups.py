@@ -160,7 +160,7 @@ async def test_in_and_or_are_routed_and_miss_no_document_that_moves_between_thei
         async def evaded(self, collection, hidden, reads, lookups):
             found = {}
             for lookup in lookups:
-                moves.append("x" if lookup.keys[0] == routing_key(["a"]) else "a")
+                moves.append("x" if lookup.keys[0] == routing_key(["a"], False) else "a")
                 await write(node, 1, n=1, email=moves[-1])
                 found |= await look_up(self, collection, hidden, reads.latest(), [lookup])
             assert not any(one.pairs for one in found.values())

@@ -21,10 +21,13 @@ _VALUES = [
 
 
 def test_digests_agree_with_aql_equality():
-    digests = [(value, digest_of([value])) for value in _VALUES]
+    digests = [(value, digest_of([value], False)) for value in _VALUES]
     for (left, one), (right, other) in product(digests, repeat=2):
         assert (one == other) == equal(left, right), (left, right)
 
 
 def test_the_stored_format_does_not_change():
-    assert digest_of(["\u00e9", 1.0, 1.5, None, [True, False], {"a": -2}]).hex() == "5ef1d3f028ffaf8354ca60d4586255bd"
+    assert (
+        digest_of(["\u00e9", 1.0, 1.5, None, [True, False], {"a": -2}], False).hex()
+        == "5ef1d3f028ffaf8354ca60d4586255bd"
+    )

@@ -109,7 +109,7 @@ def test_the_ordering_prefix_of_several_fields_never_contradicts_their_order(
 
 
 def test_exact_values_keep_all_their_bytes() -> None:
-    entry = b"".join(map(encode_sortable, [None, True, 2**53 - 1, 0.5, "a\0b", [1, ["x"]], {"": 1, "é": {"b": []}}, 7]))
+    entry = b"".join(map(encode_sortable, [None, True, 2**52 - 1, 0.5, "a\0b", [1, ["x"]], {"": 1, "é": {"b": []}}, 7]))
     assert ordering_prefix(entry) == entry
     assert (
         ordering_prefix(encode_sortable(2**60) + entry, len(encode_sortable(2**60))) == encode_sortable(2**60) + entry

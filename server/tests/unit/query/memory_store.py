@@ -122,10 +122,15 @@ class MemoryStore:
             rest = {name: value for name, value in document.items() if name != "_key"}
             self.stored[name][uuid_to_bytes(key.uuid)] = values.pack(self.version, msgspec.json.encode(rest), key.name)
 
-    def index(self, name: str, *fields: str, sparse: bool = False, is_geo: bool = False) -> None:
+    def index(
+        self, name: str, *fields: str, sparse: bool = False, is_geo: bool = False, is_legacy: bool = False
+    ) -> None:
         """Give a collection an index."""
         known = self.indexes.get(name, ())
-        self.indexes[name] = (*known, Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo))
+        self.indexes[name] = (
+            *known,
+            Index(len(known) + 1, fields, sparse, "_".join(fields), is_geo, is_legacy=is_legacy),
+        )
 
     def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Unsupported: there is only one node."""

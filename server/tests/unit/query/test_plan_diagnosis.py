@@ -47,7 +47,9 @@ def add_index(store, collection, labels, *, sparse=False, where=""):
         tuple(expression_field(one) if "(" in one else one for one in labels),
         store.indexes.get(collection, ()),
     )
-    index = Index(len(known) + 1, fields, sparse, "_".join(labels), where=where, inputs=inputs_of(fields, where))
+    index = Index(
+        len(known) + 1, fields, sparse, "_".join(labels), where=where, inputs=inputs_of(fields, where), is_legacy=False
+    )
     store.indexes[collection] = (*known, index)
 
 

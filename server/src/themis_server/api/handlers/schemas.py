@@ -271,7 +271,7 @@ def _exact_text(schema: msgspec.Raw) -> str:
     """Return `SchemaRecord.exact_schema`."""
     parsed = exact_json.decode(schema)
     text = exact_json.encode(parsed)
-    return "" if text == exact_json.rounding_encoder()(parsed) else text.decode()
+    return "" if text == exact_json.encode(exact_json.rounded(parsed)) else text.decode()
 
 
 def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str) -> dict[str, str]:

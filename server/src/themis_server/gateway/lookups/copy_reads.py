@@ -52,7 +52,7 @@ def _first_matches(found: Matches, order: ScanOrder | None) -> Matches:
 def _empty_key(index: Index, namespace: str) -> bytes:
     """Return the routing key of a document without attributes; empty if the index omits it."""
     found = EntryExtractor(index, namespace).field_values({})
-    return digest_of(found[0][:1]) if found else b""
+    return digest_of(found[0][:1], index.is_legacy) if found else b""
 
 
 class CopyReader:

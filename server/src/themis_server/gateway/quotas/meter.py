@@ -200,16 +200,16 @@ def _add_collection(wanted: _Wanted, collection: Collection) -> None:
     """Add all that a collection stores. Claims and copies that are being built count with their final size."""
     part = partial(IndexPart, collection.id, collection.namespace)
     wanted.collections.extend([collection.id, *collection.log_ids])
-    wanted.indexes.extend(map(part, collection.indexes))
+    wanted.indexes.extend(map(part, collection.declared_indexes))
     wanted.indexes.extend([part(index.index, "segments", index.dimensions) for index in collection.search_indexes])
     if collection.record.model == SERIES_MODEL:
         wanted.time_series.append(collection.id)
-    for index in collection.unique:
+    for index in [one for one in collection.unique if one.number != collection.successor]:
         if index.uniqueness == Uniqueness.HOLDS:
             wanted.collections.append(index.claims)
         else:
             wanted.indexes.append(part(index.index, "claims"))
-    for index in collection.global_indexes:
+    for index in [one for one in collection.global_indexes if one.number != collection.successor]:
         if index.copy_state == CopyState.READY:
             wanted.collections.append(index.copies)
             wanted.indexes.append(IndexPart(index.copies, collection.namespace, collection.copies_of(index).indexes[0]))

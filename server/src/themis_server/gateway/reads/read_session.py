@@ -531,7 +531,7 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     model, has_schema = found.record.model, schema is not None and schema.is_enforced
     routes = found.routes if finds_rows else ()
     fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)
-    described = found.id, found.name, found.namespace, model, found.indexes, _key(found), row, has_schema
+    described = found.id, found.name, found.namespace, model, found.declared_indexes, _key(found), row, has_schema
     scalars = schema.scalars if routes and schema is not None and schema.all_conform else ()
     if schema is None or not (schema.primary_key or schema.sql_types or scalars):
         return _collection(*described, routes, fields)

@@ -109,7 +109,7 @@ class SeriesSelector:
     ) -> AsyncIterator[_Documents]:
         """Yield a superset of the wanted series in uuid order."""
         collection, context = handle.collection, handle.context
-        if lookups := list(_lookups(collection.indexes, wanted)):
+        if lookups := list(_lookups(collection.declared_indexes, wanted)):
             reads = self._gateway.read_session(context.consistency, principal=context.principal)
             if (uuids := await _fewest_matches(reads, collection.id, lookups)) is not None:
                 async for documents in _fetch(reads, collection.id, uuids):

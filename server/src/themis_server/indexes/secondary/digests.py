@@ -10,22 +10,30 @@ from collections.abc import Iterable
 from hashlib import blake2b
 from typing import Any, Final
 
+from themis_server.storage.exact_json import LongDecimal
+
 _DIGEST_BYTES: Final = 16
+_INTEGERS_BELOW: Final = 1 << 64
 _CONSTANTS: Final = {None: b"n", False: b"f", True: b"t"}
 _double: Final = struct.Struct(">d").pack
 
 
-def digest_of(values: Iterable[Any]) -> bytes:
-    """Return 16 bytes for the values of an index's fields."""
-    return blake2b(b"".join(map(_canonical, values)), digest_size=_DIGEST_BYTES).digest()
+def digest_of(values: Iterable[Any], is_legacy: bool) -> bytes:
+    """Return 16 bytes for the values of an index's fields; see `Index.is_legacy`."""
+    return blake2b(b"".join([_canonical(one, is_legacy) for one in values]), digest_size=_DIGEST_BYTES).digest()
 
 
-def _canonical(value: Any) -> bytes:
+def _canonical(value: Any, is_legacy: bool) -> bytes:
     """Encode a value so that no encoding is the beginning of another."""
     kind = value.__class__
     if kind is str:
         encoded = value.encode()
         return b"s%d:%b" % (len(encoded), encoded)
+    if type(value) is LongDecimal:
+        if is_legacy:
+            value = float(value)
+        elif not (value.is_integer() and abs(value) < _INTEGERS_BELOW):
+            return b"l%a;" % value
     if kind is int or (kind is float and value.is_integer()):
         return b"i%d;" % int(value)
     if kind is float:
@@ -34,8 +42,9 @@ def _canonical(value: Any) -> bytes:
         count = len(value)
         while count and value[count - 1] is None:
             count -= 1
-        return b"[%b]" % b"".join(map(_canonical, value[:count]))
+        return b"[%b]" % b"".join([_canonical(one, is_legacy) for one in value[:count]])
     if kind is dict:
-        members = [_canonical(name) + _canonical(value[name]) for name in sorted(value) if value[name] is not None]
+        names = [name for name in sorted(value) if value[name] is not None]
+        members = [_canonical(name, is_legacy) + _canonical(value[name], is_legacy) for name in names]
         return b"{%b}" % b"".join(members)
     return _CONSTANTS[value]

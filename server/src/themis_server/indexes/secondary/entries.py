@@ -73,6 +73,13 @@ class Index(msgspec.Struct, array_like=True, frozen=True, cache_hash=True):
     """The predicate of a partial index, in AQL. Other documents have no entries."""
     inputs: tuple[str, ...] = ()
     """The top-level attributes that its expressions and its predicate read."""
+    is_legacy: bool = True
+    """Whether it has the format of release 0.7, in which numbers are doubles, and expressions have the results of that
+    release. An index never changes its format: see `metadata.ddl.indexes`."""
+
+    def encode(self, value: Any) -> bytes:
+        """Return a value as its entries have it."""
+        return encode_sortable(value, self.is_legacy)
 
     @property
     def is_computed(self) -> bool:
@@ -228,45 +235,47 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     if len(fields) == len(equal) == 1 and len(equal[0]) == 1 and _STAR not in fields[0]:
         (value,) = equal[0]
         if value.__class__ in (str, int):
-            entry = encode_sortable(value)
+            entry = encode_sortable(value, index.is_legacy)
             return [EntrySpan(entry, after_prefix(entry))]
     if not all(equal):
         return []
     if prod(map(len, condition.equal)) > SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
     found = [OVERFLOW_SPAN] if _STAR in " ".join(fields) else []
-    return found + _bounded(condition)
+    return found + _bounded(index, condition)
 
 
 def exact_spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     """Return disjoint ranges with exactly the matching entries, apart from `OVERFLOW_SPAN`; None if there are none."""
     values = chain(*condition.equal, (condition.low, condition.high))
-    if prod(map(len, condition.equal)) > SPANS_MAX or not all(map(is_exact_scalar, values)):
+    if prod(map(len, condition.equal)) > SPANS_MAX or not all(
+        [is_exact_scalar(one, index.is_legacy) for one in values]
+    ):
         return None
-    return None if index.sparse and _matches_nulls(index, condition) else _bounded(condition)
+    return None if index.sparse and _matches_nulls(index, condition) else _bounded(index, condition)
 
 
-def _bounded(condition: IndexCondition) -> list[Span]:
+def _bounded(index: Index, condition: IndexCondition) -> list[Span]:
     """A bound with a lossy encoding is always included."""
-    low = _encode_bound(condition.low) if condition.has_low else b""
-    high = _encode_bound(condition.high) if condition.has_high else b""
-    if condition.is_open[0] and is_exact_scalar(condition.low):
+    low = _encode_bound(index, condition.low) if condition.has_low else b""
+    high = _encode_bound(index, condition.high) if condition.has_high else b""
+    if condition.is_open[0] and is_exact_scalar(condition.low, index.is_legacy):
         low = after_prefix(low)
-    ends_before = condition.is_open[1] and is_exact_scalar(condition.high)
+    ends_before = condition.is_open[1] and is_exact_scalar(condition.high, index.is_legacy)
     found = []
-    for prefix in _prefixes(condition):
+    for prefix in _prefixes(index, condition):
         last = prefix + high
         found.append(Span(prefix + low, last if ends_before else after_prefix(last) if last else b"\xff"))
     return found
 
 
-def _encode_bound(value: Any) -> bytes:
-    encoded = encode_sortable(value)
+def _encode_bound(index: Index, value: Any) -> bytes:
+    encoded = index.encode(value)
     return encoded if is_scalar_encoding(encoded) else ordering_prefix(encoded)
 
 
-def _prefixes(condition: IndexCondition) -> set[bytes]:
-    return set(map(b"".join, product(*[map(encode_sortable, values) for values in condition.equal])))
+def _prefixes(index: Index, condition: IndexCondition) -> set[bytes]:
+    return set(map(b"".join, product(*[map(index.encode, values) for values in condition.equal])))
 
 
 def equality_spans(index: Index, value: str | int) -> list[Span] | None:

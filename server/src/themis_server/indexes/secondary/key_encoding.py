@@ -6,10 +6,13 @@
     array               07, the elements without trailing nulls, then 01
     object              08, the non-null attributes by name: the inverted name, FF, the value; then 01
 
-Equal values have equal encodings, but the encoding is lossy for integers beyond 2^53, values longer than `BYTES_MAX`
-and values nested deeper than `DEPTH_MAX`. Bytes after a lossy value, in an array or a compound entry, say nothing about
-order: only the `ordering_prefix` of a greater value is never less. Lookups therefore include both bounds and recheck
-what they find.
+Equal values have equal encodings, but the encoding is lossy for long numbers, values longer than `BYTES_MAX` and values
+nested deeper than `DEPTH_MAX`. Bytes after a lossy value, in an array or a compound entry, say nothing about order:
+only the `ordering_prefix` of a greater value is never less. Lookups therefore include both bounds and recheck what they
+find.
+
+A short number is an integer below 2^52, or a smaller fraction of up to 15 digits. No other number shares its double: a
+`LongDecimal` that would gets the adjacent one on its side, which is never short. Not so in a legacy index.
 """
 
 from __future__ import annotations
@@ -17,7 +20,10 @@ from __future__ import annotations
 import struct
 import sys
 from contextlib import suppress
+from math import inf, nextafter
 from typing import Any, Final
+
+from themis_server.storage.exact_json import LongDecimal
 
 BYTES_MAX: Final = 1024
 DEPTH_MAX: Final = 16
@@ -27,7 +33,7 @@ _tagged: Final = struct.Struct(">Bd").pack
 _SIGN: Final = 1 << 63
 _ALL: Final = (1 << 64) - 1
 _SCALARS: Final = {None: b"\x02", False: b"\x03", True: b"\x04"}
-_EXACT: Final = 1 << 53
+_SHORT_BELOW: Final = 1 << 52
 _NUMBER, _STRING, _ARRAY, _OBJECT, _END = 5, 6, 7, 8, 1
 _NUMBER_BYTES: Final = 9
 _INVERTED: Final = bytes([0xFF - byte for byte in range(256)])
@@ -37,18 +43,20 @@ class _Truncated(Exception):
     """The size or depth limit was reached; the rest of the value is not encoded."""
 
 
-def encode_sortable(value: Any) -> bytes:
-    """Encode a value in at most `BYTES_MAX` bytes."""
+def encode_sortable(value: Any, is_legacy: bool = False) -> bytes:
+    """Encode a value in at most `BYTES_MAX` bytes; see `Index.is_legacy`."""
     kind = value.__class__
     if kind is str:
         return _string(value)[:BYTES_MAX]
     if kind is int or kind is float:
+        if type(value) is LongDecimal and not is_legacy and _is_short(float(value)):
+            value = nextafter(value, value.side * inf)
         return _number(value)
     if kind is not list and kind is not dict:
         return _SCALARS[value]
     written = bytearray()
     with suppress(_Truncated):
-        _write(value, written, DEPTH_MAX)
+        _write(value, written, DEPTH_MAX, is_legacy)
     return bytes(written[:BYTES_MAX])
 
 
@@ -64,12 +72,20 @@ def decode_string(entry: bytes) -> str | None:
     return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
 
 
-def is_exact_scalar(value: Any) -> bool:
+def is_exact_scalar(value: Any, is_legacy: bool = False) -> bool:
     """Whether a value is a scalar whose encoding compares with that of any other value as the values do."""
     kind = value.__class__
     if kind is str:
         return len(_string(value)) < BYTES_MAX
-    return bool(-_EXACT < value < _EXACT) if kind is int or kind is float else kind is not list and kind is not dict
+    if kind is int or kind is float:
+        return not is_legacy and _is_short(value)
+    return kind is not list and kind is not dict
+
+
+def _is_short(number: float) -> bool:
+    if not -_SHORT_BELOW < number < _SHORT_BELOW:
+        return False
+    return number == int(number) or (abs(number) >= sys.float_info.min and float(f"{number:.15g}") == number)
 
 
 def is_scalar_encoding(encoded: bytes) -> bool:
@@ -104,7 +120,7 @@ def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
     tag = entry[at]
     if tag == _NUMBER:
         end = at + _NUMBER_BYTES
-        return (end, _INEXACT_BELOW < entry[at:end] < _INEXACT_ABOVE) if end <= limit else (limit, False)
+        return (end, _is_short(_decode_number(entry[at + 1 : end]))) if end <= limit else (limit, False)
     if tag == _STRING:
         end = entry.find(b"\x00\x01", at, limit)
         return (limit, False) if end < 0 else (end + 2, True)
@@ -121,12 +137,12 @@ def _extent(entry: bytes, at: int, limit: int, depth: int) -> tuple[int, bool]:
     return at, False
 
 
-def _write(value: Any, written: bytearray, depth: int) -> None:
+def _write(value: Any, written: bytearray, depth: int, is_legacy: bool) -> None:
     if len(written) > BYTES_MAX:
         raise _Truncated
     kind = value.__class__
     if kind is not list and kind is not dict:
-        written += encode_sortable(value)
+        written += encode_sortable(value, is_legacy)
         return
     written.append(_ARRAY if kind is list else _OBJECT)
     if not depth:
@@ -136,13 +152,13 @@ def _write(value: Any, written: bytearray, depth: int) -> None:
         while count and value[count - 1] is None:
             count -= 1
         for member in value[:count]:
-            _write(member, written, depth - 1)
+            _write(member, written, depth - 1, is_legacy)
     else:
         for name in sorted(value):
             if value[name] is not None:
                 # Names are inverted: the object with the later first name sorts lower, as it has null for the other.
                 written += _name(name)
-                _write(value[name], written, depth - 1)
+                _write(value[name], written, depth - 1, is_legacy)
     written.append(_END)
 
 
@@ -156,8 +172,9 @@ def _number(value: float) -> bytes:
     return b"\x05" + (bits ^ (_ALL if bits & _SIGN else _SIGN)).to_bytes(8)
 
 
-_INEXACT_BELOW: Final = _number(-_EXACT)
-_INEXACT_ABOVE: Final = _number(_EXACT)
+def _decode_number(encoded: bytes) -> float:
+    number: float = -_double.unpack(encoded)[0] if encoded[0] & 0x80 else _double.unpack(invert(encoded))[0]
+    return number
 
 
 def _string(value: str) -> bytes:

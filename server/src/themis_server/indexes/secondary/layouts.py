@@ -48,11 +48,14 @@ def decode(stored: bytes | None) -> IndexLayout:
     return IndexLayout() if stored is None else _decoder.decode(stored)
 
 
+def _members(index: Index) -> tuple[object, ...]:
+    """Leave out what replicas on an earlier release do not store, since the encoding must match theirs."""
+    members = msgspec.structs.astuple(index)
+    return members if not index.is_legacy else members[:-1] if index.inputs else members[:-3]
+
+
 def encode(layout: IndexLayout) -> bytes:
     """Encode a layout for storage."""
-    # The encoding must match that of replicas on release 0.4, and with legacy entries on release 0.3.
-    built = [
-        (one.index if one.index.inputs else msgspec.structs.astuple(one.index)[:-2], one.cursor) for one in layout.built
-    ]
+    built = [(_members(one.index), one.cursor) for one in layout.built]
     members = layout.revision, layout.namespace, built
     return _encode(members if layout.legacy_geo else (*members, False))

@@ -24,6 +24,8 @@ MATCHES_MAX: Final = 10_000
 CURSOR_UUID: Final = b"\xff" * 16
 """Where the cursor of an index's build is stored among its claims or copies."""
 _NUMBER_LIMIT: Final = 1 << 63
+_LEGACY_NUMBER_LIMIT: Final = 1 << 53
+"""From here on, a legacy digest rounds an integer only if it is written with a point."""
 _DEPTH_MAX: Final = 16
 
 Needs = Literal["documents", "covered", "count"]
@@ -131,18 +133,20 @@ def holder_of(stored: bytes | None) -> Holder | None:
     return None if stored is None else _decode_holder(values.document_of(stored))
 
 
-def routing_key(parts: Sequence[Any]) -> bytes | None:
+def routing_key(parts: Sequence[Any], is_legacy: bool) -> bytes | None:
     """Return the digest of values in a query; None if an equal value in a document may have another."""
     try:
-        return digest_of(parts) if all([part.__class__ is str or _is_exact(part, 0) for part in parts]) else None
+        limit = _LEGACY_NUMBER_LIMIT if is_legacy else _NUMBER_LIMIT
+        is_exact = all([part.__class__ is str or _is_exact(part, limit, 0) for part in parts])
+        return digest_of(parts, is_legacy) if is_exact else None
     except UnicodeEncodeError:
         return None
 
 
-def _is_exact(value: Any, depth: int) -> bool:
+def _is_exact(value: Any, limit: int, depth: int) -> bool:
     """Writers round integers beyond 64 bits, and queries do not."""
     kind = value.__class__
     if kind is list or kind is dict:
         members = value if kind is list else value.values()
-        return depth < _DEPTH_MAX and all([_is_exact(member, depth + 1) for member in members])
-    return (kind is not int and kind is not float) or bool(-_NUMBER_LIMIT < value < _NUMBER_LIMIT)
+        return depth < _DEPTH_MAX and all([_is_exact(member, limit, depth + 1) for member in members])
+    return (kind is not int and kind is not float) or bool(-limit < value < limit)

@@ -10,7 +10,6 @@ from collections.abc import Iterable, Sequence
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
-import orjson
 
 from themis_server._generated.names import looks_like_uuid
 from themis_server._generated.placement import TokenTable
@@ -21,7 +20,7 @@ from themis_server.indexes.secondary.routes import Holder
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.schema.backfill import Backfill
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import UUID_CHARACTERS
 from themis_server.storage.runs.pages import key_of
@@ -65,7 +64,7 @@ def extract_claims(
     field_values = EntryExtractor(index, namespace).field_values
     claims, sources, claimed, gaps = list[Entity](), list[bytes](), list[tuple[Any, ...]](), list[Gap]()
     for uuid, name, document in values.unpack_all(_sorted_rows(pages)):
-        parsed = orjson.loads(document)
+        parsed = exact_json.decode_value(document)
         if backfill is not None and (parsed := backfill.indexed(parsed, index.fields)) is None:
             continue
         if (found := field_values(parsed)) is None:
@@ -73,7 +72,7 @@ def extract_claims(
             continue
         claimed += found
         for parts in found:
-            claims.append((digest_of(parts), "", _encode_json(Holder(uuid, name))))
+            claims.append((digest_of(parts, index.is_legacy), "", _encode_json(Holder(uuid, name))))
             sources.append(uuid)
     spellings = list(map(spellings_of, zip(*claimed, strict=True)))
     return Extracted(msgspec.msgpack.encode((claims, sources)), len(claims), coalesce(gaps), spellings)

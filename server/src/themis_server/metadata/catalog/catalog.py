@@ -20,6 +20,7 @@ a new collection with the same name never sees the old one's entities.
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
@@ -127,6 +128,8 @@ class Catalog:
         self.converting: set[str] = set()
         """The namespaces that are read-only during a conversion."""
         self.quotas: dict[str, Quota] = {}
+        self.creates_legacy_indexes: Callable[[], bool] = lambda: False
+        """Whether the previous release may still have to maintain new indexes."""
         self._foreign_keys = ForeignKeys()
         self._stale_keys: set[str] = set()
         """The namespaces whose foreign keys may have changed."""
@@ -144,7 +147,15 @@ class Catalog:
         live = collect_keys(
             namespace, self.collections.get(namespace, {}), self.graphs.in_namespace(namespace).values()
         )
-        return self.schema_changes.with_staged_keys(namespace, live)
+        return list(map(self._with_index, self.schema_changes.with_staged_keys(namespace, live)))
+
+    def _with_index(self, key: ForeignKey) -> ForeignKey:
+        """A definition goes on naming the index that an upgrade has replaced."""
+        defined = self.indexes.get(key.child)
+        for index in () if defined is None else defined.record.indexes:
+            if key.index in (index.number, index.predecessor):
+                return dataclasses.replace(key, index=index.number, has_legacy_index=index.is_legacy)
+        return key
 
     @property
     def revision(self) -> int:

@@ -41,6 +41,13 @@ class Collection(NamedTuple):
     routes: tuple[IndexRoute, ...] = ()
     search_indexes: tuple[IndexRecord, ...] = ()
     """The declared vector and full-text indexes."""
+    successor: int = 0
+    """The number of the index that is being built to replace a legacy one, if there is one."""
+
+    @property
+    def declared_indexes(self) -> tuple[Index, ...]:
+        """Its indexes without the successor, which serves no query and counts towards no quota."""
+        return self.indexes[:-1] if self.successor else self.indexes
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -66,7 +73,7 @@ class Collection(NamedTuple):
 
     def with_indexes(self, found: Indexes | None) -> Collection:
         """Return it with those of some indexes that have not failed."""
-        records = [] if found is None else [index for index in found.record.indexes if index.failure is None]
+        records = [] if found is None else [index for index in found.record.maintained if index.failure is None]
         unique = tuple([index for index in records if index.claims])
         return self._replace(
             indexes=tuple([index.index for index in records if not index.is_search]),
@@ -74,13 +81,14 @@ class Collection(NamedTuple):
             global_indexes=tuple([index for index in records if index.copies]),
             routes=tuple([route for index in records for route in index.routes]),
             search_indexes=tuple([index for index in records if index.is_search]),
+            successor=records[-1].number if found and records and records[-1] is found.record.successor else 0,
         )
 
     def copies_of(self, index: IndexRecord) -> Collection:
         """Return the hidden collection of a global index's copies, with its local index."""
         local = msgspec.structs.replace(index.index, stored=())
         return self._replace(
-            id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=(), search_indexes=()
+            id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=(), search_indexes=(), successor=0
         )
 
     @property

@@ -20,6 +20,7 @@ import orjson
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.indexes.secondary.entries import value_at
+from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.metadata.catalog.graphs import Graph
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.schema.cascades import OnDelete
@@ -73,6 +74,11 @@ class ForeignKey:
     graph: str = ""
     is_staged: bool = False
     """Whether a schema change has yet to publish it. Writers obey it, and only that change validates it."""
+    has_legacy_index: bool = True
+
+    def encode(self, value: Any) -> bytes:
+        """Return a value as the entries of its index have it."""
+        return encode_sortable(value, self.has_legacy_index)
 
     def __str__(self) -> str:
         """Return what an error message calls it."""

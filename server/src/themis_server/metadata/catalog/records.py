@@ -309,6 +309,12 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """Until that has ended, the claims of a unique index are those of the documents as they will be."""
     is_implicit: bool = False
     """Whether nobody has declared it: it serves the primary key (see `key_index`)."""
+    is_legacy: bool = True
+    """See `Index`."""
+    predecessor: int = 0
+    """The number of the legacy index that it replaces, or has replaced."""
+    stays_legacy: bool = False
+    """Whether its successor has failed, because some of its values are duplicates in today's format."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -349,9 +355,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     @property
     def index(self) -> Index:
         """The index definition used by shards and queries."""
-        return Index(
-            self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored, self.where, self.inputs
-        )
+        described = self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored
+        return Index(*described, self.where, self.inputs, self.is_legacy)
 
 
 class IndexesRecord(msgspec.Struct, frozen=True):
@@ -361,6 +366,15 @@ class IndexesRecord(msgspec.Struct, frozen=True):
     indexes: tuple[IndexRecord, ...] = ()
     key_fields: tuple[str, ...] = ()
     """The attributes of the primary key, if some index must begin with them."""
+    successor: IndexRecord | None = None
+    """The index that is being built to replace a legacy one. Only writers and its build know of it."""
+
+    @property
+    def maintained(self) -> tuple[IndexRecord, ...]:
+        """The indexes, and the successor unless its predecessor is gone."""
+        if self.successor is not None and any([one.number == self.successor.predecessor for one in self.indexes]):
+            return *self.indexes, self.successor
+        return self.indexes
 
     def published(self) -> IndexesRecord:
         """Return it without the staged indexes."""

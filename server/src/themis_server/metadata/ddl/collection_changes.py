@@ -52,7 +52,7 @@ async def truncate(
     operations: list[Put | Delete] = [*taken.puts]
     if defined is not None:
         emptied = tuple([indexes.emptied(index, ids) for index in defined.record.indexes])
-        operations.append(_put(indexes_key(empty), replace(defined.record, indexes=emptied)))
+        operations.append(_put(indexes_key(empty), replace(defined.record, indexes=emptied, successor=None)))
     if collection.schema is not None:
         operations.append(_put(schema_key(empty), collection.schema.record))
     operations += [_put(key, record), *[operation for operation in drops if operation.key != key], FREES_SPACE]

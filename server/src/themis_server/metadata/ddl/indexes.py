@@ -1,4 +1,7 @@
-"""Creates and drops index definitions in the catalog. The shards are notified and build the indexes afterwards."""
+"""Creates and drops index definitions in the catalog. The shards are notified and build the indexes afterwards.
+
+An index never changes its format. A legacy one is upgraded by building a successor beside it, which replaces it.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, begin_removal
 from themis_server.metadata.catalog.keys import collection_key, indexes_key
-from themis_server.metadata.catalog.records import BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
+from themis_server.metadata.catalog.records import GEO, BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import key_index
 from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, Put
 from themis_server.schema.backfill import Backfill
@@ -94,6 +97,7 @@ def is_same(first: IndexRecord, second: IndexRecord) -> bool:
 
 
 def _definition(index: IndexRecord) -> IndexRecord:
+    index = msgspec.structs.replace(index, is_legacy=False, predecessor=0, stays_legacy=False)
     return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0, is_staged=False, backfill=None)
 
 
@@ -164,11 +168,10 @@ async def create(
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
     require_room(kept, is_global=definition.is_global)
     compares = _unchanged(catalog, collection)
-    (index,), ids = await _with_ids(
-        catalog, collection, [msgspec.structs.replace(definition, number=record.next_number)]
-    )
+    new = msgspec.structs.replace(definition, number=record.next_number, is_legacy=catalog.creates_legacy_indexes())
+    (index,), ids = await _with_ids(catalog, collection, [new])
     # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
-    stored = _put(collection, IndexesRecord(record.next_number + 1, (*kept, index), record.key_fields))
+    stored = _put(collection, msgspec.structs.replace(record, next_number=index.number + 1, indexes=(*kept, index)))
     await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts], extras(index))
     return index
 
@@ -200,7 +203,7 @@ async def recreate(catalog: Catalog, collection: Collection, record: IndexesReco
         unbuilt.append(_without_ids(index) if index.failure else _unbuilt(index, _RESTORE if was_enforced else ""))
     created, taken = await _with_ids(catalog, collection, unbuilt)
     compares = {indexes_key(collection): 0, collection_key(collection): collection.revision, **taken.compares}
-    puts = [_put(collection, msgspec.structs.replace(record, indexes=tuple(created))), *taken.puts]
+    puts = [_put(collection, msgspec.structs.replace(record, indexes=tuple(created), successor=None)), *taken.puts]
     await catalog.commit(compares, puts, NO_EXTRAS)
 
 
@@ -227,8 +230,7 @@ async def rebuild(
 async def drop(catalog: Catalog, collection: Collection, name: str, extras: TransactionExtras) -> list[int]:
     """Drop an index; return the collection ids whose data is to be removed. Raises index_not_found."""
     dropped = get_index(catalog, collection, name)
-    await _replace(catalog, collection, dropped, None, extras)
-    return dropped.hidden_ids
+    return await _replace(catalog, collection, dropped, None, extras)
 
 
 def in_state(index: IndexRecord, state: Uniqueness, failure: BuildFailure | None) -> IndexRecord:
@@ -240,22 +242,81 @@ def in_state(index: IndexRecord, state: Uniqueness, failure: BuildFailure | None
 
 async def advance(catalog: Catalog, collection: Collection, index: IndexRecord, advanced: IndexRecord) -> None:
     """Store the next state of a build, unless the index has left the one given."""
+    collection, record = catalog.by_id.get(collection.id, collection), record_of(catalog, collection.id)
     if index in indexes_of(catalog, collection):
-        await _replace(catalog, catalog.by_id.get(collection.id, collection), index, advanced, NO_EXTRAS)
+        await _replace(catalog, collection, index, advanced, NO_EXTRAS)
+    elif index == record.successor and index in record.maintained:
+        stored = _put(collection, msgspec.structs.replace(record, successor=advanced))
+        removals = map(begin_removal, () if advanced.failure is None else index.hidden_ids)
+        await catalog.commit(_unchanged(catalog, collection), [stored, *removals], NO_EXTRAS, is_upkeep=True)
+
+
+def next_to_upgrade(record: IndexesRecord) -> IndexRecord | None:
+    """Return the legacy index that has a successor, or else the first that is to get one."""
+    waiting = [
+        index
+        for index in record.published().indexes
+        if index.is_legacy and not (index.stays_legacy or index.is_search or index.type == GEO)
+        if index.is_built and not (index.failure or index.violation or index.backfill)
+    ]
+    begun = [index for index in waiting if record.successor and record.successor.predecessor == index.number]
+    return next(iter(begun or waiting), None)
+
+
+async def begin_upgrade(catalog: Catalog, collection: Collection, legacy: IndexRecord) -> None:
+    """Give a legacy index a successor, unless it has changed; raises metadata_conflict."""
+    record, compares = record_of(catalog, collection.id), _unchanged(catalog, collection)
+    if legacy != next_to_upgrade(record):
+        return
+    # As a staged index it has no routes, and no build but that of its predecessor's job.
+    new = msgspec.structs.replace(
+        _unbuilt(legacy), number=record.next_number, is_legacy=False, predecessor=legacy.number, is_staged=True
+    )
+    (successor,), ids = await _with_ids(catalog, collection, [new])
+    stored = _put(collection, msgspec.structs.replace(record, next_number=new.number + 1, successor=successor))
+    removals = map(begin_removal, () if record.successor is None else record.successor.hidden_ids)
+    await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts, *removals], NO_EXTRAS)
+
+
+async def finish_upgrade(catalog: Catalog, collection: Collection, successor: IndexRecord) -> list[int]:
+    """Put a built successor in the place of its predecessor, or give up a failed one; return the ids to remove.
+
+    Raises:
+        ThemisServerError: metadata_conflict; schema_change_conflict while a schema change holds the collection.
+    """
+    record = record_of(catalog, collection.id)
+    if successor != record.successor or successor not in record.maintained:
+        return []
+    legacy = next(index for index in record.indexes if index.number == successor.predecessor)
+    new = msgspec.structs.replace(successor, is_staged=False)
+    if successor.failure is not None:
+        new = msgspec.structs.replace(legacy, stays_legacy=True)
+    return await _replace(catalog, collection, legacy, new, NO_EXTRAS, is_upkeep=False)
 
 
 async def _replace(
-    catalog: Catalog, collection: Collection, old: IndexRecord, new: IndexRecord | None, extras: TransactionExtras
-) -> None:
+    catalog: Catalog,
+    collection: Collection,
+    old: IndexRecord,
+    new: IndexRecord | None,
+    extras: TransactionExtras,
+    *,
+    is_upkeep: bool = True,
+) -> list[int]:
+    """Replace or drop an index, which ends its upgrade. Return the collection ids whose data is to be removed."""
     record = catalog.indexes[collection.id].record
     replaced = [new if index.number == old.number else index for index in record.indexes]
-    removed = [number for number in old.hidden_ids if new is None or number not in new.hidden_ids]
+    hidden_ids = old.hidden_ids
+    if (successor := record.successor) is not None and successor.predecessor == old.number:
+        record, hidden_ids = msgspec.structs.replace(record, successor=None), hidden_ids + successor.hidden_ids
+    removed = [number for number in hidden_ids if new is None or number not in new.hidden_ids]
     puts = [begin_removal(number, collection.id if old.routes else 0) for number in removed]
     record = msgspec.structs.replace(record, indexes=tuple(filter(None, replaced)))
-    stored = _put(collection, key_index.completed(record, old.created_ms))
+    stored = _put(collection, key_index.completed(record, old.created_ms, is_legacy=catalog.creates_legacy_indexes()))
     # A node may see part of a revision. It must not miss the removals of a drop, or pass a build's fence too early.
     ops: list[Put | Delete] = [*puts, stored, FREES_SPACE] if new is None else [stored, *puts]
-    await catalog.commit(_unchanged(catalog, collection), ops, extras, is_upkeep=new is not None)
+    await catalog.commit(_unchanged(catalog, collection), ops, extras, is_upkeep=is_upkeep and new is not None)
+    return removed
 
 
 def _unchanged(catalog: Catalog, collection: Collection) -> dict[str, int]:

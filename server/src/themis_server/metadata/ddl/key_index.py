@@ -51,7 +51,7 @@ def new_index(siblings: Sequence[IndexRecord], number: int, fields: tuple[str, .
     return IndexRecord(number, name, PERSISTENT, fields, False, now_ms, is_implicit=True)
 
 
-def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
+def completed(record: IndexesRecord, now_ms: int, *, is_legacy: bool) -> IndexesRecord:
     """Return indexes with an implicit one if the key needs it, and without that of an earlier key.
 
     Staged indexes neither count nor change: a build beside their schema change may call this.
@@ -63,7 +63,7 @@ def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
         record = replace(record, indexes=tuple([index for index in record.indexes if index is not implicit]))
     if not fields or serving(record.published().indexes, fields):
         return record
-    added = new_index(record.indexes, record.next_number, fields, now_ms)
+    added = replace(new_index(record.indexes, record.next_number, fields, now_ms), is_legacy=is_legacy)
     return replace(record, next_number=added.number + 1, indexes=(*record.indexes, added))
 
 

@@ -2,28 +2,15 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Sequence
 from typing import Any, Final
 
-from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
-
-_FLOATS: Final[set[type]] = {float}
-_INTEGERS: Final[set[type]] = {int}
-_COMPARABLE: Final[tuple[set[type], ...]] = (_FLOATS, _INTEGERS, {str})
+from themis_server.query.values.arrays import NUMBERS, TEXTS
+from themis_server.storage.exact_json import DECIMALS
 
 
 def _sum(values: Sequence[Any]) -> Any:
-    kinds = set(map(type, values))
-    if kinds == _FLOATS:
-        try:
-            total = math.fsum(values)
-        except OverflowError:
-            return None
-        return total if math.isfinite(total) else None
-    if kinds == _INTEGERS and INTEGER_MIN <= (integer := sum(values)) <= INTEGER_MAX:
-        return integer
-    return None
+    return DECIMALS.sum(values) if values else None
 
 
 def _mean(values: Sequence[Any]) -> Any:
@@ -31,12 +18,17 @@ def _mean(values: Sequence[Any]) -> Any:
     return None if total is None else total / len(values)
 
 
+def _are_comparable(values: Sequence[Any]) -> bool:
+    kinds = set(map(type, values))
+    return bool(kinds) and (kinds <= NUMBERS or kinds == TEXTS)
+
+
 def _least(values: Sequence[Any]) -> Any:
-    return min(values) if set(map(type, values)) in _COMPARABLE else None
+    return min(values) if _are_comparable(values) else None
 
 
 def _greatest(values: Sequence[Any]) -> Any:
-    return max(values) if set(map(type, values)) in _COMPARABLE else None
+    return max(values) if _are_comparable(values) else None
 
 
 FAST_PATHS: Final[dict[str, Callable[[Sequence[Any]], Any]]] = {

@@ -10,7 +10,6 @@ from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
-from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
 from themis_server.query.values.timestamps import checked_lengths, other_or_midnight_lengths
 
 if TYPE_CHECKING:
@@ -38,9 +37,6 @@ _FUNCTIONS: Final = {
 }
 _WITH_RUN: Final = frozenset({"<", "<=", ">", ">=", "+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
 _KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
-_PLAIN: Final = frozenset({"+", "-", "*"})
-_SHORT: Final = re.compile(r"\d{1,15}(\.\d{1,15})?")
-"""A numeric literal that can be inlined anywhere without parentheses."""
 _SIMPLE: Final = re.compile(r"[a-z]\w*(\.a\d+)?")
 
 
@@ -60,8 +56,6 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
             return _in_literals(write, operator, left, literals)
     if operator in ("IN", "NOT IN"):
         return _membership(write, operator, left, right)
-    if operator in _PLAIN:
-        return _arithmetic(write, operator, left, right)
     if operator in MIRRORED:
         (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: short-circuiting would skip the second assignment.
@@ -127,26 +121,6 @@ def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
     elif node.operator in MIRRORED:
         compare = f"partial(checked_equality, run, {compare})"
     return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {compare})"
-
-
-def _arithmetic(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
-    """Generate inline arithmetic for two numbers, with the generic function as the fallback."""
-    names, kinds = [], []
-    for node in (left, right):
-        value = write.value(node)
-        if isinstance(node, Literal) and type(node.value) in (int, float) and _SHORT.fullmatch(value):
-            names.append(value)
-            continue
-        value, again = _named(write, value)
-        kinds.append(f"({value}.__class__ in NUMBERS)")
-        names.append(again)
-    one, other = names
-    if not kinds:
-        return f"{_FUNCTIONS[operator]}(run, {one}, {other})"
-    result = write.name("t")
-    # Not `and`: short-circuiting would skip the second assignment.
-    test = f"{' & '.join(kinds)} and {INTEGER_MIN} <= ({result} := {one} {operator} {other}) <= {INTEGER_MAX}"
-    return f"({result} if {test} else {_FUNCTIONS[operator]}(run, {one}, {other}))"
 
 
 def _short_circuit(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:

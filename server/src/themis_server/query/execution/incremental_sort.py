@@ -56,7 +56,8 @@ class IncrementalSort:
         assert everything is not None
         spill = self._run.spill
         free_bytes = 0 if spill is None else max(spill.memory_bytes_max - spill.memory_bytes(), 0)
-        descending, read_ahead_bytes = (self._descends,) * self._columns, free_bytes // _READ_AHEAD_SHARE
+        columns = 1 if self._index.is_legacy else self._columns  # there, numbers that differ may tie
+        descending, read_ahead_bytes = (self._descends,) * columns, free_bytes // _READ_AHEAD_SHARE
         order = ScanOrder((0,), descending, _FIRST_BATCH, read_ahead_bytes=read_ahead_bytes, is_streamed=True)
         batches = self._run.store.ordered_index_scan(collection, [(self._index.number, everything)], order)
         if batches is None:

@@ -21,7 +21,6 @@ from themis_server.indexes.secondary.entries import (
     Ties,
     parse_field,
 )
-from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.comparisons.intervals import Bound, Lookup, spans_of
 from themis_server.query.comparisons.numeric_strings import (
@@ -343,7 +342,7 @@ class IndexScanner:
             store = store.base
         if not (spans := [one for one in spans_of(index, prefix, *map(Bound, window)) or () if one != OVERFLOW_SPAN]):
             return
-        fixed_bytes = sum([len(encode_sortable(values[0])) for values in prefix])
+        fixed_bytes = sum([len(index.encode(values[0])) for values in prefix])
         order = ScanOrder((fixed_bytes,) * len(spans), (False,), _TIME_SAMPLE_SIZE, Ties.SPLIT)
         batches = store.ordered_index_scan(self.collection, [(index.number, spans)], order) or ()
         field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)

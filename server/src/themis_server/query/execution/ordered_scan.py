@@ -76,6 +76,10 @@ def scan_ordered(
     scanner.skipped = 0
     if scanner.is_over_budget():
         return None
+    if any([lookup[0].is_legacy for lookups in members for lookup in lookups]):
+        if ordering.ties.skips:
+            return None
+        ordering = _trusted(ordering)
     scan = _OrderedScan(scanner, demand.rows, ordering, members, alternatives)
     if scanner.run.scatter is not None and scan.needs_checks:
         scanner.in_one_round(
@@ -85,6 +89,13 @@ def scan_ordered(
     if (first := next(batches, ())) is None:
         return None
     return chain.from_iterable(scan.rows(demand, chain([first], batches)))
+
+
+def _trusted(ordering: Ordering) -> Ordering:
+    """Return the order that a legacy index can give. Numbers that differ may tie in it, whatever field follows."""
+    if not ordering.descending or not ordering.is_stable:
+        return ordering
+    return replace(ordering, descending=ordering.descending[:1], ties=Ties.WHOLE, offset=0)
 
 
 class _OrderedScan(msgspec.Struct):
@@ -237,7 +248,7 @@ class _OrderedScan(msgspec.Struct):
                 for values in prefixes:
                     if len(prefixes) > 1:
                         spans = spans_of(index, [*zip(values), *equal[fixed:]], low, high) or []
-                    size = sum(map(len, map(encode_sortable, values)))
+                    size = sum(map(len, map(index.encode, values)))
                     found.setdefault(index.number, {}).update(dict.fromkeys(spans, size))
         return found
 

@@ -10,7 +10,6 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import OVERFLOW_SPAN, Span
-from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup, RoutedMatches, routing_key
 from themis_server.query.comparisons.intervals import Lookup, spans_of
 from themis_server.query.store import Collection, Store
@@ -32,7 +31,7 @@ def routed(
     parts = [values[0] for values in equal[: route.key_fields] if len(values) == 1]
     if len(parts) < route.key_fields:
         return None
-    if (parts[0] is None and not route.is_unique) or (key := routing_key(parts)) is None:
+    if (parts[0] is None and not route.is_unique) or (key := routing_key(parts, route.index.is_legacy)) is None:
         return None
     # A unique index admits no document that overflows.
     spans = tuple([span for span in ranges if span is not OVERFLOW_SPAN])
@@ -47,7 +46,7 @@ def routed_spellings(
         return routed(route, equal, ranges, needs)
     keys: dict[Span, bytes] = {}
     for values in product(*equal[: route.key_fields]):
-        start = b"".join(map(encode_sortable, values))
+        start = b"".join(map(route.index.encode, values))
         end = after_prefix(start)
         if own := [span for span in ranges if start <= span.start and span.end <= end]:
             one = routed(route, list(zip(values)), own, needs)

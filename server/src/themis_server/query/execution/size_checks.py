@@ -8,7 +8,7 @@ from msgspec import Raw
 
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import span, span_size
-from themis_server.storage.exact_json import ExactFloat
+from themis_server.storage.exact_json import ExactFloat, LongDecimal
 
 T = TypeVar("T")
 
@@ -38,7 +38,7 @@ def _room_after(members: Any, room: int) -> int:
             room = _room_after(member, room)
         elif kind is dict:
             room = _room_after(member.values(), room - sum(map(len, member)))
-        elif kind is ExactFloat:
+        elif kind is ExactFloat or kind is LongDecimal:
             room -= len(member.text)
     if room < 0:
         raise NeedsWorker

@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-import math
 from collections import OrderedDict
 from collections.abc import Callable
 from typing import Any, Final
 
+from themis_native import DecimalOperator
 from themis_server.query.comparisons.numeric_strings import check_ordering, compare_operands
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.matching import like, regex_test
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import MEMBERS_MAX, NUMBERS, key_of, span, span_size
-from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, narrowed, to_number, to_string
+from themis_server.query.values.casts import narrowed, to_number, to_string
 from themis_server.query.values.decimals import whole_number
-from themis_server.query.values.numbers import finite
+from themis_server.query.values.numbers import ARITHMETIC, calculate, finite
 from themis_server.query.values.order import equal
 from themis_server.query.values.timestamps import check_equality
+from themis_server.storage.exact_json import DECIMALS
 
 _NUMBERS: Final[Any] = NUMBERS
 """Typed as Any, because mypy would otherwise narrow each tested value to `object`."""
-_LEAST: Final = INTEGER_MIN
-_MOST: Final = INTEGER_MAX
 _EXACT: Final = 1 << 53
 """From here on, floats cannot represent every integer."""
 _LINEAR_SEARCH_MAX: Final = 16
@@ -30,30 +29,24 @@ _LINEAR_SEARCHES_MAX: Final = 8
 _RECENT_ARRAYS_MAX: Final = 8
 
 
-# Fast path: a numeric result within the integer range needs no further checks.
-
-
-def add(run: Run, left: Any, right: Any) -> Any:
-    """`left + right`: concatenation if either is a string, else numeric addition."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left + right) <= _MOST:
-        return result
+def _add(run: Run, left: Any, right: Any) -> Any:
     if left.__class__ is str or right.__class__ is str:
         return to_string(left) + to_string(right)
-    return finite(run, to_number(left) + to_number(right), "+")
+    return finite(run, calculate(ARITHMETIC.add, to_number(left), to_number(right)), "+")
 
 
-def subtract(run: Run, left: Any, right: Any) -> Any:
-    """`left - right`."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left - right) <= _MOST:
-        return result
-    return finite(run, to_number(left) - to_number(right), "-")
+def _subtract(run: Run, left: Any, right: Any) -> Any:
+    return finite(run, calculate(ARITHMETIC.subtract, to_number(left), to_number(right)), "-")
 
 
-def multiply(run: Run, left: Any, right: Any) -> Any:
-    """`left * right`."""
-    if left.__class__ in _NUMBERS and right.__class__ in _NUMBERS and _LEAST <= (result := left * right) <= _MOST:
-        return result
-    return finite(run, to_number(left) * to_number(right), "*")
+def _multiply(run: Run, left: Any, right: Any) -> Any:
+    return finite(run, calculate(ARITHMETIC.multiply, to_number(left), to_number(right)), "*")
+
+
+add: Final = DecimalOperator(DECIMALS, "+", _add).apply
+"""`left + right`: concatenation if either is a string, else the exact sum."""
+subtract: Final = DecimalOperator(DECIMALS, "-", _subtract).apply
+multiply: Final = DecimalOperator(DECIMALS, "*", _multiply).apply
 
 
 def divide(run: Run, left: Any, right: Any) -> Any:
@@ -80,9 +73,9 @@ def modulo(run: Run, left: Any, right: Any) -> Any:
     if not divisor:
         return run.warn(Number.DIVISION_BY_ZERO, "division by zero")
     if dividend.__class__ is int and divisor.__class__ is int:
-        rest = abs(dividend) % abs(divisor)
+        rest: Any = abs(dividend) % abs(divisor)
         return -rest if dividend < 0 else rest
-    return narrowed(math.fmod(dividend, divisor))
+    return narrowed(rest) if (rest := calculate(ARITHMETIC.remainder, dividend, divisor)).__class__ is float else rest
 
 
 def negative(run: Run, value: Any) -> Any:

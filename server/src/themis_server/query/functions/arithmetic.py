@@ -14,7 +14,8 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import check_size, span, span_size
 from themis_server.query.values.casts import to_number
-from themis_server.query.values.numbers import finite
+from themis_server.query.values.decimals import whole_number
+from themis_server.query.values.numbers import ARITHMETIC, calculate, finite
 
 _NO_FRACTION_FROM: Final = 2.0**53
 """From here on floats have no fraction."""
@@ -30,14 +31,14 @@ def abs_(run: Run, value: Any) -> Any:
 def ceil(_run: Run, value: Any) -> Any:
     """Round a number up to an integer."""
     number = to_number(value)
-    return math.ceil(number) if -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM else number
+    return number if _is_large_integer(number) else whole_number(math.ceil(number))
 
 
 @function("FLOOR", examples={"FLOOR(2.9)": "2", "FLOOR(-2.1)": "-3"})
 def floor(_run: Run, value: Any) -> Any:
     """Round a number down to an integer."""
     number = to_number(value)
-    return math.floor(number) if -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM else number
+    return number if _is_large_integer(number) else whole_number(math.floor(number))
 
 
 @function("ROUND", examples={"ROUND(2.5)": "3", "ROUND(-2.5)": "-2"})
@@ -196,11 +197,17 @@ def range_(run: Run, start: Any, stop: Any, step: Any = None) -> Any:
     check_size("RANGE", int(min(steps, _NO_FRACTION_FROM)) + 1)
     if first.__class__ is last.__class__ is by.__class__ is int:
         return list(range(first, last + (1 if by > 0 else -1), by))
-    # Allow for rounding error at the end: RANGE(0, 0.3, 0.1) has four elements.
-    numbers = [first + by * at for at in range(int(steps + 1e-9) + 1)]
-    if (numbers[-1] - last) * by > 0:
+    # Allow for a rounded step: RANGE(0, 2, 2 / 3) has four elements.
+    numbers = [
+        calculate(ARITHMETIC.add, first, calculate(ARITHMETIC.multiply, by, at)) for at in range(int(steps + 1e-9) + 1)
+    ]
+    if numbers[-1] > last if by > 0 else numbers[-1] < last:
         numbers[-1] = last
     return numbers
+
+
+def _is_large_integer(number: float) -> bool:
+    return abs(number) >= _NO_FRACTION_FROM and (isinstance(number, int) or number.is_integer())
 
 
 def _undefined(run: Run, name: str, number: float) -> Any:

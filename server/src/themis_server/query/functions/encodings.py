@@ -7,12 +7,14 @@ from base64 import b64encode
 from typing import Any, Final
 from urllib.parse import quote
 
+import msgspec
 import orjson
 
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_json, to_string
+from themis_server.storage import exact_json
 
 _UNRESERVED: Final = "!~*'()"
 """Characters besides letters, digits and `-_.` that a URI component may contain unescaped."""
@@ -38,10 +40,10 @@ def json_parse(run: Run, text: Any) -> Any:
         return warn_invalid(run, "JSON_PARSE", "expected a string")
     raw = text.encode()
     try:
-        value = orjson.loads(raw)
+        value = exact_json.decode_value(raw)
         if raw.count(b"[") + raw.count(b"{") > _DEPTH_MAX:
             _check_depth(value, _DEPTH_MAX)
-    except orjson.JSONDecodeError as problem:
+    except (orjson.JSONDecodeError, msgspec.DecodeError) as problem:
         return warn_invalid(run, "JSON_PARSE", f"invalid JSON: {problem}")
     except RecursionError:
         return warn_invalid(run, "JSON_PARSE", f"the JSON is nested more than {_DEPTH_MAX} levels deep")

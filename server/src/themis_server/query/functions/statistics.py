@@ -6,6 +6,8 @@ Nulls are ignored. MIN and MAX compare values of any type; the others return nul
 from __future__ import annotations
 
 import math
+from decimal import Decimal
+from functools import reduce
 from types import NoneType
 from typing import Any
 
@@ -15,9 +17,10 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS, TEXTS
 from themis_server.query.values.moments import Moments
-from themis_server.query.values.numbers import exact_sum, finite
+from themis_server.query.values.numbers import ARITHMETIC, exact_sum, finite, number_of
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.percentiles import MEDIAN, Percentile
+from themis_server.storage.exact_json import decimal_of
 
 
 @function("MIN", examples={"MIN([5, 9, null, -2])": "-2", "MIN([])": "null"})
@@ -57,9 +60,7 @@ def product(run: Run, numbers: Any) -> Any:
         return None
     if 0 in found:
         return 0
-    rounded = math.prod(found, start=1.0)
-    is_exact = math.isfinite(rounded) and set(map(type, found)) <= {int}
-    return finite(run, math.prod(found) if is_exact else rounded, "PRODUCT")
+    return finite(run, number_of(reduce(ARITHMETIC.multiply, map(decimal_of, found), Decimal(1))), "PRODUCT")
 
 
 @function("AVERAGE", "AVG", examples={"AVERAGE([5, 2, 9, 2])": "4.5", "AVERAGE([])": "null"})

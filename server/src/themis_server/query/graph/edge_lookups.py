@@ -9,7 +9,6 @@ from typing import Any, Final, NamedTuple, TypeAlias
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import Index, ScanOrder, Ties
-from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.query.comparisons.intervals import Bound, Lookup, empty_lookup, spans_of
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.execution.index_scan import IndexScanner
@@ -80,7 +79,7 @@ class EdgeScanner:
         run, lookup = self._scanner.run, (index, [[one] for one in leading], Bound(start), AFTER_STRINGS)
         if len(spans := spans_of(*lookup) or ()) != 1:
             return None
-        order = ScanOrder((sum([len(encode_sortable(one)) for one in leading]),), (False,), 1, Ties.SPLIT)
+        order = ScanOrder((sum([len(index.encode(one)) for one in leading]),), (False,), 1, Ties.SPLIT)
         routed = self._scanner.routed([lookup], {index.number: spans}) if index == self._within.index else None
         if routed and (found := run.store.routed_lookup(self.collection, replace(routed, order=order))):
             pairs = found.pairs

@@ -101,7 +101,7 @@ class IndexedEdges:
     def _routed(self, vertices: Sequence[str], outbound: bool) -> RoutedMatches | None:
         if (route := self._routes[outbound]) is None:
             return None
-        keys = tuple([key for vertex in vertices if (key := routing_key([vertex])) is not None])
+        keys = tuple([key for vertex in vertices if (key := routing_key([vertex], route.index.is_legacy)) is not None])
         ranges = tuple([span for vertex in vertices for span in equality_spans(route.index, vertex) or ()])
         if not len(keys) == len(ranges) == len(vertices):
             return None

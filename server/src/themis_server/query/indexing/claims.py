@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import lru_cache
 
-import orjson
-
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches, holder_of
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.storage import attributes
+from themis_server.storage import attributes, exact_json
 
 
 def follow_claim(
@@ -41,7 +39,7 @@ def value_digests(route: IndexRoute, namespace: str) -> Callable[[bytes], list[b
     texts = attributes.text_reader(names).row
 
     def digests(stored: bytes) -> list[bytes]:
-        document = dict(zip(names, map(orjson.loads, texts(stored)), strict=True))
-        return list(map(digest_of, field_values(document) or ()))
+        document = dict(zip(names, map(exact_json.decode_value, texts(stored)), strict=True))
+        return [digest_of(parts, route.index.is_legacy) for parts in field_values(document) or ()]
 
     return digests

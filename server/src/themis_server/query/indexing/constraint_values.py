@@ -5,15 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-import msgspec
-
 from themis_server.indexes.secondary.entries import Index, expression_field, parse_field, value_at
 from themis_server.query.commit.constraints import Document, Fields
 from themis_server.query.indexing.expressions import inputs_of
 from themis_server.query.indexing.extractor import field_value
 from themis_server.storage import exact_json
 
-_encode: Final = exact_json.rounding_encoder()
+_encode: Final = exact_json.canonical_encoder()
 
 
 def constraint_fields(index: Index) -> Fields:
@@ -30,7 +28,7 @@ def constrained_values(json: bytes, constraints: Sequence[Fields]) -> bytes:
     """Return the JSON of all that some constraints read of a document."""
     if not constraints:
         return b""
-    document = msgspec.json.decode(json)
+    document = exact_json.decode_value(json)
     return _encode([value_at(document, path) for path in _paths(constraints)])
 
 

@@ -16,12 +16,11 @@ from hashlib import blake2b
 from typing import Final, NamedTuple
 
 import msgspec
-import orjson
 
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import Index
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import PREFIX_BYTES
 
@@ -57,16 +56,18 @@ class CopyExtractor:
     def __init__(self, index: Index, namespace: str) -> None:
         self._entries = EntryExtractor(index, namespace)
         self._attributes = index.attributes
+        self._is_legacy = index.is_legacy
         self._is_partial = bool(index.stored)
 
     def copy_of(self, uuid: bytes, document: bytes | None) -> Copy | None:
         """Return the copy of a document; None if it has none."""
         if document is None:
             return None
-        found = self._entries.field_values(orjson.loads(document))
+        found = self._entries.field_values(exact_json.decode_value(document))
         if not found or found[0][0] is None:
             return None
-        own = digest_of(found[0][:1])[:PREFIX_BYTES] + blake2b(uuid, digest_size=UUID_BYTES - PREFIX_BYTES).digest()
+        place = digest_of(found[0][:1], self._is_legacy)[:PREFIX_BYTES]
+        own = place + blake2b(uuid, digest_size=UUID_BYTES - PREFIX_BYTES).digest()
         if len(document) <= WHOLE_BYTES_MAX and not self._is_partial:
             return Copy(own, uuid, document, True)
         members = _members(document)

@@ -11,6 +11,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.expressions import operators
 from themis_server.query.expressions.access import attribute, member
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.indexing import legacy
 from themis_server.query.indexing.expressions import parse_expression
 from themis_server.query.run import Run
 from themis_server.query.tree import Array, Attribute, Binary, Call, Index, Literal, Name, Node, Ternary, Unary
@@ -64,9 +65,9 @@ _BINARY: Final[dict[str, Callable[..., Any]]] = {
 
 
 @lru_cache(4096)
-def evaluator_of(text: str) -> Evaluator:
+def evaluator_of(text: str, is_legacy: bool = False) -> Evaluator:
     """Compile an expression of an index. A committed write cannot fail, so where a query would, the value is null."""
-    evaluate = compile_tree(parse_expression(text))
+    evaluate = compile_tree(parse_expression(text), is_legacy)
 
     def value_or_null(document: Mapping[str, Any]) -> Any:
         try:
@@ -77,13 +78,15 @@ def evaluator_of(text: str) -> Evaluator:
     return value_or_null
 
 
-def compile_tree(node: Node) -> Evaluator:
-    """Compile a valid tree. The result raises `QueryError` where a query would."""
-    operands = list(map(compile_tree, children(node)))
+def compile_tree(node: Node, is_legacy: bool = False) -> Evaluator:
+    """Compile a valid tree. The result raises `QueryError` where a query would. See `Index.is_legacy`."""
+    operands = [compile_tree(child, is_legacy) for child in children(node)]
     match node, operands:
         case Literal(value), _:
-            constant = exact_json.rounded(value)
+            constant = exact_json.rounded(value) if is_legacy else value
             return lambda _: constant
+        case Name(name), _ if is_legacy:
+            return lambda names: legacy.as_doubles(names.get(name))
         case Name(name), _:
             return methodcaller("get", name)
         case Attribute(name=name), [of]:
@@ -99,6 +102,8 @@ def compile_tree(node: Node) -> Evaluator:
         case Ternary(), [condition, then, otherwise]:
             return lambda names: then(names) if to_bool(condition(names)) else otherwise(names)
     call = _function(node)
+    if is_legacy:
+        call = legacy.function_of(node, call)
     return lambda names: call(_RUN, *[operand(names) for operand in operands])
 
 

@@ -8,7 +8,6 @@ from math import prod
 from typing import Any, Final
 
 import msgspec
-import orjson
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.geo import cells
@@ -21,9 +20,9 @@ from themis_server.indexes.secondary.entries import (
     parse_field,
     value_at,
 )
-from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.values.casts import to_bool
+from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 from themis_server.storage.values import document_of, name_of, pack
 
@@ -37,10 +36,12 @@ class EntryExtractor:
     def __init__(self, index: Index, namespace: str, *, legacy_geo: bool = False) -> None:
         self._fields = [parse_field(field) for field in index.fields]
         self._sparse = index.sparse
+        self._is_legacy = index.is_legacy
+        self._encode = index.encode
         self._is_geo = index.is_geo
         self._legacy_geo = legacy_geo
         self._namespace = namespace
-        self._predicate = evaluator_of(index.where) if index.where else None
+        self._predicate = evaluator_of(index.where, index.is_legacy) if index.where else None
         self._has_key = KEY in index.fields
         is_plain = len(index.fields) == 1 and msgspec.structs.replace(index, stored=()).is_plain
         self._attribute = index.fields[0] if is_plain else None
@@ -57,7 +58,7 @@ class EntryExtractor:
 
     def stored_entries(self, uuid: bytes, stored: bytes) -> Collection[bytes]:
         """Return the `entries` of an entity in its stored form."""
-        document = orjson.loads(document_of(stored))  # the parser of the shards, so that the entries are the same
+        document = exact_json.decode_value(document_of(stored))
         if self._has_key:
             document[KEY] = document_key(uuid, stored)
         return self.entries(document)
@@ -70,15 +71,15 @@ class EntryExtractor:
         """Return the distinct entries of a document, without its uuid. It must have `_key` if that is a field."""
         if self._attribute is not None:
             value = document.get(self._attribute)
-            return () if value is None and self._sparse else (encode_sortable(value),)
+            return () if value is None and self._sparse else (self._encode(value),)
         if self._is_geo:
             return self._geo_entries(document)
         found = self._indexed_values(document)
         if prod(map(len, found)) > ENTRIES_MAX:
             return {OVERFLOW_ENTRY}
         if len(found) == 1:
-            return set(map(encode_sortable, found[0]))
-        return set(map(b"".join, product(*[[encode_sortable(value) for value in values] for values in found])))
+            return set(map(self._encode, found[0]))
+        return set(map(b"".join, product(*[[self._encode(value) for value in values] for values in found])))
 
     def field_values(self, document: dict[str, Any]) -> list[tuple[Any, ...]] | None:
         """Return the values of the fields for each entry of a document; None if there are more than `ENTRIES_MAX`."""
@@ -102,7 +103,7 @@ class EntryExtractor:
         return cells.entries_of(found[0] if len(found) == 1 else found[::-1], legacy=self._legacy_geo)
 
     def _values(self, field: Field, document: dict[str, Any]) -> list[Any]:
-        value = field_value(field, document)
+        value = field_value(field, document, self._is_legacy)
         if field.each:
             return [value_at(member, field.inside) for member in value] if value.__class__ is list else []
         if value.__class__ is str and len(field.names) == 1 and field.names[0] in EDGE_ENDPOINTS:
@@ -110,9 +111,9 @@ class EntryExtractor:
         return [value]
 
 
-def field_value(field: Field, document: dict[str, Any]) -> Any:
+def field_value(field: Field, document: dict[str, Any], is_legacy: bool = False) -> Any:
     """Return the value of an expression, or that of a path up to any `[*]`."""
-    return evaluator_of(field.expression)(document) if field.expression else value_at(document, field.names)
+    return evaluator_of(field.expression, is_legacy)(document) if field.expression else value_at(document, field.names)
 
 
 def document_key(uuid: bytes, stored: bytes) -> str:

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from decimal import Decimal
 from itertools import starmap, takewhile
 from typing import Any
 
@@ -20,6 +19,7 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.indexing.evaluation import compile_tree
 from themis_server.query.indexing.expressions import attributes_of, parse_expression
+from themis_server.query.indexing.legacy import readable
 from themis_server.query.optimizer.implication import implies
 from themis_server.query.optimizer.index_fields import absent_value, attribute_path
 from themis_server.query.optimizer.predicates import NEGATED, NULL, binary, operands
@@ -40,13 +40,12 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.tree import MIRRORED, Array, Attribute, Binary, Call, Literal, Name, Node, Unary
 from themis_server.query.walk import children, map_children, nodes
-from themis_server.storage.exact_json import ExactFloat
 
 
 def match_expressions(steps: Steps, constants: Constants) -> Steps:
     """Spell indexed expressions as their indexes do."""
     for at, scan in enumerate(steps):
-        if isinstance(scan, Scan) and (indexes := [one for one in scan.collection.indexes if one.inputs]):
+        if isinstance(scan, Scan) and (indexes := [one for one in readable(scan.collection.indexes) if one.inputs]):
             matcher = _ExpressionMatcher(indexes, scan.variable, constants)
             steps = (*steps[: at + 1], *[map_children(step, matcher.respelled) for step in steps[at + 1 :]])
     return steps
@@ -56,7 +55,7 @@ def match_partial_indexes(steps: Steps, constants: Constants) -> Steps:
     """Give each scan the partial indexes whose predicates its filters imply."""
 
     def rewrite(at: int, scan: Scan) -> Scan:
-        if not (indexes := [one for one in scan.collection.indexes if one.where]):
+        if not (indexes := [one for one in readable(scan.collection.indexes) if one.where]):
             return scan
         filters = [step for step in takewhile(_is_row_by_row, steps[at + 1 :]) if isinstance(step, Filter)]
         conditions = [one for step in filters for one in operands(step.condition, "&&")]
@@ -161,8 +160,7 @@ class _HasText:
     text: str
 
     def __call__(self, value: Any) -> bool:
-        has_more_digits = isinstance(value, ExactFloat) and Decimal(value.text) != Decimal(repr(value))
-        return repr(value) == self.text and not has_more_digits
+        return repr(value) == self.text
 
 
 def _constant_pairs(node: Node, pattern: Node) -> list[tuple[Node, Node]] | None:

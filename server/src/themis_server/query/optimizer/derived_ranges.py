@@ -10,6 +10,7 @@ from itertools import takewhile
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.indexing.expressions import parse_expression, paths_in
+from themis_server.query.indexing.legacy import readable
 from themis_server.query.optimizer.constraints import PredicateAnalyzer, Term
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.planner.steps import DerivedValues, IndexRange, Scan, Spellings
@@ -20,7 +21,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 def derived_ranges(scan: Scan, conditions: Sequence[Node]) -> Iterator[IndexRange]:
     """Yield a range for each index whose predicate and leading fields follow from the equalities of a conjunction."""
-    for index in scan.collection.indexes:
+    for index in readable(scan.collection.indexes):
         if index.inputs and not index.is_geo and (found := _derived_range(index, scan, conditions)):
             yield found
 

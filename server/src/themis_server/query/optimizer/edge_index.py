@@ -5,6 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from themis_server.indexes.secondary.entries import Index, parse_field
+from themis_server.query.indexing.legacy import readable
 from themis_server.query.planner.graph_options import EdgeSource
 from themis_server.query.planner.steps import GraphSearch, PathSearch, Step, Traversal
 from themis_server.query.store import Collection
@@ -54,7 +55,7 @@ def _index_over(end: str, collection: Collection) -> Index | None:
     """Return the narrowest index that contains every edge by this endpoint; a global one if possible."""
     candidates = [
         index
-        for index in collection.indexes
+        for index in readable(collection.indexes)
         if not index.is_geo
         and not index.where
         and index.fields[0] == end

@@ -8,6 +8,7 @@ from themis_server.indexes.secondary.entries import Field, Index, InvalidField, 
 from themis_server.query import tree
 from themis_server.query.indexing.expressions import OPERATIONS_MAX, field_text, parse_expression
 from themis_server.query.indexing.extractor import field_value
+from themis_server.query.indexing.legacy import readable
 from themis_server.query.optimizer.predicates import NEGATED
 from themis_server.query.planner.steps import (
     Scan,
@@ -35,7 +36,8 @@ _INDEXABLE: Final = (Literal, Attribute, tree.Index, Array, Call, Unary, Binary,
 def usable_indexes(scan: Scan) -> list[Index]:
     """Return the indexes that are ordered by value, and have all the documents that a scan needs."""
     implied = [one.definition for one in scan.partial_indexes if one.excluded is None]
-    return [index for index in scan.collection.indexes if not index.is_geo and (not index.where or index in implied)]
+    indexes = readable(scan.collection.indexes)
+    return [index for index in indexes if not index.is_geo and (not index.where or index in implied)]
 
 
 def field_of(node: Node, document: Variable) -> Field | None:

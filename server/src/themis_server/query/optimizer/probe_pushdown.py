@@ -36,7 +36,7 @@ from themis_server.query.planner.steps import (
 from themis_server.query.printer import to_aql
 from themis_server.query.tree import Attribute, Binary, Bind, Call, Literal, Name, Node
 from themis_server.query.walk import map_children, nodes
-from themis_server.storage.exact_json import ExactFloat
+from themis_server.storage.exact_json import ExactFloat, LongDecimal
 
 
 class Pushdown(NamedTuple):
@@ -144,9 +144,9 @@ class _Translator:
             root = root.of
         is_outer = isinstance(root, Parameter) or (isinstance(root, Variable) and root.id not in self.local)
         # Literals become parameters too, so that queries which differ only in them share a plan.
-        # Printing would also round an exact number.
+        # Printing would also drop trailing zeros.
         kind = type(node.value) if isinstance(node, Literal) else None
-        if is_outer or _is_clock(node) or (is_operand and kind in (str, int)) or kind is ExactFloat:
+        if is_outer or _is_clock(node) or (is_operand and kind in (str, int)) or kind in (ExactFloat, LongDecimal):
             self.values.append(node)
             return Bind(name=f"p{len(self.values) - 1}")
         if isinstance(node, Variable):

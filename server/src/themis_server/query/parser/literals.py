@@ -7,8 +7,7 @@ from math import inf
 from typing import Final
 
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.values.casts import INTEGER_MAX
-from themis_server.storage.exact_json import parse_float
+from themis_server.query.values.casts import INTEGER_MAX, parse_digits
 
 _RADIX_MAX: Final = 2**32 - 1
 _DIGITS_OF_INTEGERS: Final = 20
@@ -30,13 +29,7 @@ def number(digits: str) -> int | float:
         integer = int(digits)
         if integer <= INTEGER_MAX:
             return integer
-    if float(digits) == inf:
-        return inf
-    # JSON needs a digit on both sides of the point, and a document may hold a long integer only with an exponent.
-    mantissa, _, exponent = digits.lower().partition("e")
-    whole, _, fraction = mantissa.partition(".")
-    text = (whole.lstrip("0") or "0") + (fraction and f".{fraction}")
-    return parse_float(text if fraction and not exponent else f"{text}e{exponent or 0}")
+    return inf if float(digits) == inf else parse_digits(digits)
 
 
 def radix_number(digits: str, at: int) -> int:

@@ -29,7 +29,7 @@ INSPECTED_MAX: Final = 500
 """Documents in one request to the store."""
 _REMOVAL: Final[Fields] = ()
 """Stands for the constraint that a removal violates."""
-_encode: Final = exact_json.rounding_encoder()
+_encode: Final = exact_json.canonical_encoder()
 
 
 class Violation(NamedTuple):

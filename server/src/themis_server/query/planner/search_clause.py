@@ -312,7 +312,7 @@ def _kind(node: Node) -> OneOf["string", "scalar"] | None:
     match node:
         case Literal(str()) | Parameter(_, "str") | Call("TOKENS"):
             return "string"
-        case Literal() | Unary() | Parameter(_, "int" | "float" | "ExactFloat" | "bool" | "NoneType") | Binary(".."):
+        case Literal() | Unary() | Parameter(_, "int" | "float" | "bool" | "NoneType") | Binary(".."):
             return "scalar"
         case Array(items) if len(kinds := set(map(_kind, items))) == 1:
             return kinds.pop()

@@ -9,11 +9,11 @@ from typing import Any, Final
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, to_number
 from themis_server.query.values.order import sort_key
-from themis_server.storage.exact_json import ExactFloat
+from themis_server.storage.exact_json import ExactFloat, LongDecimal
 
 MEMBERS_MAX: Final = 10_000_000
 """The size limit of an array generated from a few numbers, such as a range."""
-NUMBERS: Final[frozenset[type]] = frozenset({int, float, ExactFloat})
+NUMBERS: Final[frozenset[type]] = frozenset({int, float, ExactFloat, LongDecimal})
 TEXTS: Final[frozenset[type]] = frozenset({str})
 PLAIN: Final[frozenset[type]] = NUMBERS | {str, NoneType}
 """Types that Python compares and hashes as AQL does. Excludes bool, because True == 1 in Python."""

@@ -13,8 +13,10 @@ INTEGER_MAX: Final = (1 << 64) - 1
 """Integers are exact in the range that documents may hold: that of signed and of unsigned 64 bits together."""
 _NUMBER: Final = re.compile(r"[+-]?(?:\d++\.?\d*|\.\d+)(?:[eE][+-]?\d+)?", re.ASCII)
 _INTEGER: Final = re.compile(r"[+-]?\d{1,20}", re.ASCII)
+_SHORT_MAX: Final = 15
+"""A double keeps the value of a number with so many digits."""
 _WHITESPACE: Final = " \t\n\r\f\v"
-_encode: Final = exact_json.rounding_encoder()
+_encode: Final = exact_json.canonical_encoder()
 _EXPONENT_FROM: Final = 1e21
 """From here on, JavaScript (and so AQL drivers) formats numbers with an exponent."""
 
@@ -52,12 +54,23 @@ def _parse_number(text: str) -> int | float:
     number = float(text)
     if not math.isfinite(number):
         return 0
+    if len(text) > _SHORT_MAX and isinstance(long := parse_digits(text), exact_json.LongDecimal):
+        return long
     return narrowed(number) if "." not in text and "e" not in text.lower() else number
+
+
+def parse_digits(text: str) -> float:
+    """Parse numeric text within the range of doubles, and keep its digits."""
+    # JSON needs a digit on both sides of the point, and a document may hold a long integer only with an exponent.
+    sign, (mantissa, _, exponent) = "-" * (text[0] == "-"), text.lstrip("+-").lower().partition("e")
+    whole, _, fraction = mantissa.partition(".")
+    digits = sign + (whole.lstrip("0") or "0") + (fraction and f".{fraction}")
+    return exact_json.parse_float(digits if fraction and not exponent else f"{digits}e{exponent or 0}")
 
 
 def narrowed(number: float) -> int | float:
     """Return a whole-numbered float as an integer, if it fits in 64 bits."""
-    return int(number) if number.is_integer() and INTEGER_MIN <= number < INTEGER_MAX else number
+    return int(number) if number.is_integer() and INTEGER_MIN <= number <= INTEGER_MAX else number
 
 
 def to_string(value: Any) -> str:

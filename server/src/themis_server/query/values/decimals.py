@@ -53,7 +53,7 @@ def from_decimal(number: Decimal, function: str, *, as_string: bool) -> int | fl
 
 def whole_number(integer: int) -> int | float:
     """Return an integer as a value. Beyond 64 bits it gets an exponent, without which no document may hold it."""
-    return integer if INTEGER_MIN <= integer <= INTEGER_MAX else ExactFloat(f"{integer}e0")
+    return integer if INTEGER_MIN <= integer <= INTEGER_MAX else parse_float(f"{integer}e0")
 
 
 def round_to(number: Decimal, places: Any, function: str) -> Decimal:

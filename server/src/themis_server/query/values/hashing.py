@@ -11,7 +11,7 @@ from themis_server.storage import exact_json
 
 _SEED: Final = 0xDEADBEEF
 _SHORT_MAX: Final = 126
-_encode: Final = exact_json.rounding_encoder("deterministic")
+_encode: Final = exact_json.canonical_encoder("deterministic")
 
 
 def hash_of(value: Any) -> int:

@@ -1,23 +1,21 @@
-"""AQL numbers: 64-bit integers, finite floats, and exact sums that do not depend on row order."""
+"""AQL numbers: 64-bit integers, decimals in the range of doubles, and exact arithmetic on them."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
-from fractions import Fraction
+from decimal import Context, Decimal
+from functools import reduce
 from typing import Any, Final
 
 from themis_server.query.errors import Number, WarningSink
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN
+from themis_server.query.values.decimals import EXACT, PLACES_MAX, DecimalOperator, whole_number
+from themis_server.storage.exact_json import DECIMALS, POSITIONAL, decimal_of, parse_float
 
 BITS_MAX: Final = (1 << 32) - 1
 """The largest operand of the bit functions."""
-_FLOATS_MAX: Final = 32
-"""Floats buffered per sum; more would cost memory in every group of a query."""
-_OVERFLOW: Final = 2**1024 - 2**970
-"""The least number that rounds to infinity."""
-_LARGE: Final = 2.0**960
-"""If a partial sum overflows, floats this large are added as integers, since the result may still be small."""
+ARITHMETIC: Final = Context(EXACT.prec, traps=[])
+"""Exact for all numbers in the range of doubles that have at most `PLACES_MAX` digits."""
 
 
 def bits_of(value: Any, highest: int = BITS_MAX) -> int | None:
@@ -47,74 +45,66 @@ def finite(run: WarningSink, number: Any, function: str) -> Any:
     return run.warn(Number.NUMBER_OUT_OF_RANGE, f"{function}: the result is not a finite number")
 
 
+def calculate(operator: DecimalOperator, left: float, right: float) -> int | float:
+    """Apply an operator of `ARITHMETIC` to two numbers; the result is infinite if no double holds it."""
+    return number_of(operator(decimal_of(left), decimal_of(right)))
+
+
+def number_of(exact: Decimal) -> int | float:
+    """Return a decimal as a number with its places. Beyond `PLACES_MAX` that is the nearest double, or infinite."""
+    if (
+        exact.is_infinite()
+        or exact.adjusted() >= PLACES_MAX
+        or (exponent := int(exact.as_tuple().exponent)) < -PLACES_MAX
+    ):
+        return float(exact)
+    if exponent >= 0 and exact.adjusted() in POSITIONAL:
+        return whole_number(int(exact))
+    if exponent >= 0:
+        return parse_float(f"{ARITHMETIC.normalize(exact):e}") if exact else 0
+    exact = exact or exact.copy_abs()
+    return parse_float(f"{exact:f}" if exact.adjusted() >= POSITIONAL.start else f"{exact:e}")
+
+
 class Sum:
-    """An exact sum, rounded once at the end, so that neither order nor partitioning affects it.
+    """An exact sum, so that neither order nor partitioning affects it."""
 
-    Integers are added exactly. Floats are buffered and summed with `math.fsum`, and the rounding error is retained.
-    """
-
-    __slots__ = ("_floats", "_integer")
+    __slots__ = ("_rest", "_total")
 
     def __init__(self) -> None:
-        self._integer = 0
-        self._floats: list[float] = []
+        self._total: int | float = 0
+        self._rest: Decimal | None = None
+        """The sum of the numbers that the native code has declined."""
 
     def add(self, numbers: list[Any]) -> None:
         """Add ints and floats: the more at once, the faster."""
-        kinds = set(map(type, numbers))
-        if kinds <= {int}:
-            self._integer += sum(numbers)
-            return
-        if int in kinds:
-            self._integer += sum([number for number in numbers if number.__class__ is int])
-            numbers = [number for number in numbers if number.__class__ is float]
-        self._floats += numbers
-        if len(self._floats) > _FLOATS_MAX:
-            self._condense()
+        if (total := DECIMALS.sum([self._total, *numbers])) is None:
+            self._rest, total = reduce(ARITHMETIC.add, map(decimal_of, numbers), self._exact()), 0
+        self._total = total
 
     def total(self) -> int | float:
-        """Return the sum: an integer of any size for integers, infinite if no float holds it."""
-        self._condense()
-        if not self._floats:
-            return self._integer
-        try:
-            return math.fsum([*self._floats, *_as_floats(self._integer)])
-        except OverflowError:  # perhaps only of a partial sum
-            exact = sum(map(Fraction, self._floats), Fraction(self._integer))
-            return float(exact) if abs(exact) < _OVERFLOW else math.inf
+        """Return the sum; infinite if no double holds it."""
+        return self._total if self._rest is None else number_of(self._exact())
 
     def parts(self) -> list[Any]:
-        """Return the partial state as JSON: the integer sum (as a string, since it may be long), then floats."""
-        self._condense()
-        return [str(self._integer), *self._floats]
+        """Return the partial state as JSON: an integer (as a string, since it may be long), then any other numbers."""
+        if self._rest is None:
+            return ["0", self._total]
+        whole = int(exact := self._exact())
+        fraction = ARITHMETIC.subtract(exact, whole)
+        return [str(whole), parse_float(f"{fraction:e}")] if fraction.as_tuple().exponent else [str(whole)]
 
     def add_parts(self, parts: list[Any]) -> None:
         """Merge in the `parts` of another sum."""
-        self._integer += int(parts[0])
-        self.add(parts[1:])
+        self.add([int(parts[0]), *parts[1:]])
 
-    def _condense(self) -> None:
-        """Reduce the floats to a few with the same exact sum: the rounded sum, its rounding error, and so on."""
-        rest, parts = self._floats, []
-        try:
-            while part := math.fsum(rest):
-                parts.append(part)
-                rest.append(-part)
-            self._floats = parts
-        except OverflowError:  # only in the first iteration, so `rest` is unchanged; the total may still be small
-            self._integer += sum([int(number) for number in rest if abs(number) >= _LARGE])
-            self._floats = [number for number in rest if abs(number) < _LARGE]
+    def _exact(self) -> Decimal:
+        total = decimal_of(self._total)
+        return total if self._rest is None else ARITHMETIC.add(self._rest, total)
 
 
 def exact_sum(numbers: list[Any]) -> int | float:
-    """Return the sum of ints and floats, rounded once."""
+    """Return the sum of ints and floats; infinite if no double holds it."""
     total = Sum()
     total.add(numbers)
     return total.total()
-
-
-def _as_floats(integer: int) -> Iterator[float]:
-    while integer:
-        part = float(integer)
-        yield part
-        integer -= int(part)

@@ -11,10 +11,13 @@ from __future__ import annotations
 from hashlib import blake2b
 from typing import Any, Final
 
+from themis_server.storage.exact_json import LongDecimal
+
 RANKS: Final[dict[type, int]] = {type(None): 0, bool: 1, int: 2, float: 2, str: 3, list: 4, dict: 5}
 """The order of the types."""
 _NULL: Final = (0,)
 _SCALAR_RANK_MAX: Final = 3
+_INTEGERS_BELOW: Final = 1 << 64
 
 
 def compare(left: Any, right: Any) -> int:
@@ -70,6 +73,8 @@ def _canonical(key: Any) -> Any:
     if kind is _Attribute:
         return key.name, _canonical(key.value)
     if kind is float:
+        if isinstance(key, LongDecimal):
+            return int(key) if key.is_integer() and abs(key) < _INTEGERS_BELOW else (key,)
         return int(key) if key.is_integer() else float(key)
     return key
 

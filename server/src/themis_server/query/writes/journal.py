@@ -108,7 +108,7 @@ class SupersededError(Exception):
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
-_encode_sorted: Final = exact_json.rounding_encoder("sorted")
+_encode_sorted: Final = exact_json.canonical_encoder("sorted")
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
 
 

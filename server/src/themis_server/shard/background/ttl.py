@@ -17,8 +17,6 @@ from functools import partial
 from math import inf
 from typing import Any, Final
 
-import orjson
-
 from themis_server.indexes.secondary.entries import Span, value_of
 from themis_server.indexes.secondary.key_encoding import decode_string, encode_sortable, string_prefix
 from themis_server.metadata.catalog.catalog import Catalog, Collection
@@ -30,7 +28,7 @@ from themis_server.shard.background.worklist import Worklist
 from themis_server.shard.reads.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.storage import keys, values
+from themis_server.storage import exact_json, keys, values
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES, after_prefix
 
@@ -161,7 +159,7 @@ def _due_versions(
         uuid: values.version_of(stored)
         for uuid in uuids
         if (stored := replica.get(collection.id, uuid)) is not None
-        and includes(document := orjson.loads(values.document_of(stored)))
+        and includes(document := exact_json.decode_value(values.document_of(stored)))
         and _is_due(value_of(document, record.fields[0]), before_ms)
     }
 

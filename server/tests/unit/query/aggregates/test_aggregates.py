@@ -2,7 +2,6 @@ from __future__ import annotations
 
 from typing import Any
 
-import msgspec
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -14,6 +13,7 @@ from themis_server.query.aggregates.frame import new_frame
 from themis_server.query.errors import Number
 from themis_server.query.values.arrays import ordered
 from themis_server.query.values.order import equal
+from themis_server.storage import exact_json
 
 NAMES = sorted(AGGREGATES.keys() - {"DECIMAL_SUM"})  # which fails for arbitrary values: see test_exact_numbers.py
 OF_NUMBERS = ["SUM", "AVG", "VARIANCE", "VARIANCE_SAMPLE", "STDDEV", "STDDEV_SAMPLE"]
@@ -32,7 +32,7 @@ def aggregate(name: str, *parts: list[Any]) -> Any:
         shard = AGGREGATES[name]()
         for value in part:
             shard.add(run, value)
-        whole.merge(run, msgspec.json.decode(msgspec.json.encode(shard.partial())))
+        whole.merge(run, exact_json.decode(exact_json.encode(shard.partial())))
     return whole.result(run)
 
 
@@ -90,7 +90,7 @@ def test_sums_are_exact_in_any_order() -> None:
     assert aggregate("SUM", [0.1] * 1000) == 100
     assert aggregate("SUM", [2**63 - 1], [2**63 - 1], [-(2**63) + 2, -(2**63) + 1]) == 1
     assert aggregate("SUM", [2**63 - 1] * 2) == 2**64 - 2
-    assert aggregate("SUM", [2**64 - 1] * 2) == 2.0**65
+    assert aggregate("SUM", [2**64 - 1] * 2) == 2**65 - 2
     assert aggregate("SUM", [1.7e308] * 99, [-1.7e308] * 98) == 1.7e308
 
 

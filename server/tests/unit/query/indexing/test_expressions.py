@@ -18,6 +18,7 @@ from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import ALLOWED_FUNCTIONS
 from themis_server.query.values import letter_case
+from themis_server.storage import exact_json
 
 VALUES = [
     *(
@@ -65,10 +66,19 @@ def defined(*fields, kind="persistent", **options):
 def test_values_equal_those_of_queries_and_never_change():
     found = [[evaluator_of(text)({"a": a, "b": b}) for text in EXPRESSIONS] for a, b in product(VALUES, VALUES)]
 
-    assert repr(found) == repr(rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", v=VALUES))
-    assert digest_of(found).hex() == "a8d2b21feea166461a49baee99fd1318", (
-        "stored entries change: this needs a new rules version that rebuilds them"
+    assert repr(exact_json.rounded(found)) == repr(
+        rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", v=VALUES)
     )
+    assert digest_of(found, False).hex() == "3b221244a43205e5f65b57e914ce2663", (
+        "stored entries change: this needs a new index format"
+    )
+
+
+@pytest.mark.medium
+def test_a_legacy_index_keeps_the_values_of_release_0_7():
+    found = [[evaluator_of(one, True)({"a": a, "b": b}) for one in EXPRESSIONS] for a, b in product(VALUES, VALUES)]
+
+    assert digest_of(found, True).hex() == "a8d2b21feea166461a49baee99fd1318"
 
 
 def test_a_value_beyond_the_limits_of_a_query_is_null():

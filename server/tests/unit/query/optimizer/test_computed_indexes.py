@@ -21,7 +21,9 @@ def indexed(*fields, **options):
     store, found = MemoryStore(), defined(*fields, **options)
     store.create("c", [{"_key": f"k{one['n']}", **one} for one in DOCUMENTS])
     store.has_all_data = True
-    store.indexes["c"] = (Index(1, found.fields, "sparse" in options, "i", where=found.where, inputs=found.inputs),)
+    store.indexes["c"] = (
+        Index(1, found.fields, "sparse" in options, "i", where=found.where, inputs=found.inputs, is_legacy=False),
+    )
     return store
 
 

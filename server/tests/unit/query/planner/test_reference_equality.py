@@ -208,7 +208,9 @@ def _indexed_children(*fields, **options):
         store.create(name, rows(f"FOR d IN {name} RETURN UNSET(d, '_id', '_rev')", _PLAIN))
     store.key_fields = _PLAIN.key_fields
     found = defined(*fields, **options)
-    store.indexes["children"] = (Index(1, found.fields, False, "i", where=found.where, inputs=found.inputs),)
+    store.indexes["children"] = (
+        Index(1, found.fields, False, "i", where=found.where, inputs=found.inputs, is_legacy=False),
+    )
     return store
 
 

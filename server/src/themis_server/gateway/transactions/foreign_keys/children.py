@@ -11,7 +11,6 @@ from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.indexes.secondary.entries import Span
-from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import OnDelete
 from themis_server.shard.consistency.read_guard import STRONG
@@ -95,14 +94,14 @@ class _Cursor(NamedTuple):
     span: Span
 
 
-def _cursor(parent: bytes, spelling: Sequence[Any]) -> _Cursor:
-    entry = b"".join(map(encode_sortable, spelling))
+def _cursor(key: ForeignKey, parent: bytes, spelling: Sequence[Any]) -> _Cursor:
+    entry = b"".join(map(key.encode, spelling))
     return _Cursor(parent, entry, Span(entry, after_prefix(entry)))
 
 
 def _cursors(key: ForeignKey, parents: Mapping[bytes, bytes]) -> list[_Cursor]:
     return [
-        _cursor(parent, spelling)
+        _cursor(key, parent, spelling)
         for parent, stored in parents.items()
         for spelling in product(*key.spellings(parent, values.name_of(stored), values.document_of(stored)))
     ]
@@ -154,7 +153,7 @@ async def spellings_in_use(
     used = set[tuple[Any, ...]]()
     for start in range(0, len(spellings), _SPANS_MAX):
         wanted = spellings[start : start + _SPANS_MAX]
-        cursors = [_cursor(b"", spelling) for spelling in wanted]
+        cursors = [_cursor(key, b"", spelling) for spelling in wanted]
         parts = [(place, _part(place, key, cursors, 1)) for place in shards.routing.placements(collections=[key.child])]
         for result, _ in await shards.index_lookup(parts, STRONG):
             used.update(wanted if result.by_span is None else compress(wanted, result.by_span))

@@ -9,9 +9,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
-import msgspec
-import orjson
-
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import ENTRIES_MAX
@@ -20,7 +17,7 @@ from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.query.errors import Number
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine.command import Write, WriteOp
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 VALUES_MAX: Final = ENTRIES_MAX
@@ -44,7 +41,7 @@ class Value(NamedTuple):
         return [_shortened(self.endpoints.get(field, part)) for field, part in pairs]
 
 
-_encode: Final = msgspec.json.Encoder().encode
+_encode: Final = exact_json.canonical_encoder()
 
 
 class IndexClaims:
@@ -71,7 +68,7 @@ class IndexClaims:
 
     def claim_of(self, parts: Sequence[Any]) -> bytes:
         """Return the entity key of a value's claim."""
-        return self._prefix + digest_of(parts)
+        return self._prefix + digest_of(parts, self.index.is_legacy)
 
     def violation(self, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
         """Return the error for a write of a value that another document has."""
@@ -119,7 +116,7 @@ class IndexClaims:
 
 def parse(document: bytes | None) -> dict[str, Any] | None:
     """Decode a document, if there is one."""
-    return None if document is None else orjson.loads(document)
+    return None if document is None else exact_json.decode_value(document)
 
 
 def conditional_write(op: WriteOp, entity_key: bytes, stored: bytes | None, content: object = None) -> Write:
@@ -131,4 +128,7 @@ def conditional_write(op: WriteOp, entity_key: bytes, stored: bytes | None, cont
 
 def _shortened(part: Any) -> Any:
     text = part if isinstance(part, str) else _encode(part).decode()
-    return part if len(text) <= SHOWN_CHARACTERS_MAX else text[:SHOWN_CHARACTERS_MAX] + "..."
+    if len(text) > SHOWN_CHARACTERS_MAX:
+        return text[:SHOWN_CHARACTERS_MAX] + "..."
+    plain = exact_json.rounded(part)
+    return plain if plain == part else text  # an error cannot hold a long decimal
