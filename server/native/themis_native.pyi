@@ -72,9 +72,12 @@ __all__ = [
     "describe_entry",
     "describe_message",
     "entry_index_term",
+    "is_time",
     "may_have_long_decimal",
     "message_snapshot",
     "read_samples",
+    "time_key",
+    "time_text",
 ]
 
 __version__: Final[str]
@@ -813,6 +816,15 @@ def read_samples(text: bytes, count_max: int) -> tuple[list[bytes], list[int], l
 
     None if there are no series or more than `count_max`, their fields differ, or a value is not simple.
     """
+
+def time_key(value: Any, /) -> Any:
+    """Return the string by which a time compares (see `themis_server.storage.time_keys`); any other value itself."""
+
+def is_time(value: object, /) -> bool:
+    """Whether a value is a string that compares as a time."""
+
+def time_text(milliseconds: int, /) -> str | None:
+    """Format milliseconds since 1970 as `2014-05-07T14:19:09.522Z`; None outside the years 0 to 9999."""
 
 def describe_message(data: bytes) -> str:
     """One readable line for a message. Raises `StepError` when it does not decode."""

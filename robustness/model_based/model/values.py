@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import math
+import re
 import unicodedata
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import UTC, datetime
 from fractions import Fraction
 from typing import Any, Final
 
@@ -13,6 +15,7 @@ Key = tuple[Any, ...]
 
 _NULL: Final = (0,)
 _SCALAR_RANKS: Final[Mapping[type, int]] = {bool: 1, int: 2, float: 2, str: 3}
+_TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([T ]\d\d:[\d:.]+(Z|[+-][\d:]+)?)?")
 _INTEGERS: Final = range(-(2**63), 2**64)
 
 
@@ -20,6 +23,8 @@ def order_key(value: Any) -> Key:
     """Return a hashable key that compares as AQL compares the value: 1 equals 1.0, and what is absent equals null."""
     if value is None:
         return _NULL
+    if isinstance(value, str) and _TIME.fullmatch(value):
+        return (3, _in_utc(value))
     if rank := _SCALAR_RANKS.get(type(value)):
         return (rank, value)
     if isinstance(value, list):
@@ -30,6 +35,12 @@ def order_key(value: Any) -> Key:
     # Of two objects, the one whose first attribute has the later name is less: it has null where the other has not.
     present = sorted(name for name in value if value[name] is not None)
     return (5, *[((*[-ord(letter) for letter in name], 1), order_key(value[name])) for name in present])
+
+
+def _in_utc(time: str) -> str:
+    """Return a text of fixed width. The model has no other strings that begin with a date."""
+    moment = datetime.fromisoformat(time)
+    return (moment.astimezone(UTC) if moment.tzinfo else moment.replace(tzinfo=UTC)).isoformat(timespec="microseconds")
 
 
 def reference_key(value: Any) -> Key:

@@ -5,6 +5,7 @@
 //!   It also calculates with decimals.
 //! - `rows`: sorts, groups and deduplicates a query's rows in packed form.
 //! - `terms`: the term dictionary of a full-text index, and fuzzy matching.
+//! - `times`: the keys by which times compare.
 //! - `vector`: distance kernels and top-k ranking.
 //!
 //! The Python API is documented in themis_native.pyi.
@@ -14,6 +15,7 @@ mod objects;
 mod raft;
 mod rows;
 mod terms;
+mod times;
 mod vector;
 
 use pyo3::prelude::*;
@@ -39,5 +41,8 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
     module.add_function(wrap_pyfunction!(json::is_ordinary_document, module)?)?;
     module.add_function(wrap_pyfunction!(json::may_have_long_decimal, module)?)?;
+    module.add_function(wrap_pyfunction!(times::time_key, module)?)?;
+    module.add_function(wrap_pyfunction!(times::is_time, module)?)?;
+    module.add_function(wrap_pyfunction!(times::time_text, module)?)?;
     raft::register(module)
 }

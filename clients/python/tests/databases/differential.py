@@ -176,8 +176,7 @@ class Comparison:
             return  # filters refuse such a range
         wanted = {"$and": [{type_.name: {OPERATORS[sign]: bound}} for sign, bound in [*tests, ("!=", None)]]}
         found = sorted(row["id"] for row in self._db.collection(table).find(wanted, limit=1000))
-        is_exact = type_.name == "fine_instant"  # unlike AQL's operators, filters compare instants as times
-        excuse = None if is_exact else self._excuse(type_, table, _family(tests))
+        excuse = self._excuse(type_, table, _family(tests))
         self._tally.add("questions", self._source.select(table, type_, tests), found, excuse, f"{table}: {wanted}")
 
     def _excuse(self, type_: ColumnType, table: str, family: str) -> str | None:

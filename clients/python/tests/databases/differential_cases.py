@@ -85,7 +85,7 @@ POSTGRES_TYPES = [
     ColumnType("naive", "timestamp", FINE, fine),
     ColumnType("duration", "interval", DURATIONS, duration),
     ColumnType("instant", "timestamptz", INSTANTS, instant),
-    ColumnType("fine_instant", "timestamptz", FINE_INSTANTS, named=ORDER),
+    ColumnType("fine_instant", "timestamptz", FINE_INSTANTS),
     ColumnType("calendar_day", "date", DATES, day),
     ColumnType(
         "time_of_day", "time", [time(), time(8, 30), time(8, 30, 0, 500_000)], lambda random: fine(random).time()
@@ -163,7 +163,7 @@ SQLITE_TYPES = [
     ColumnType("naive", "DATETIME", FINE, fine, bind=sqlite_time),
     ColumnType("caseless", "TEXT COLLATE NOCASE", TEXTS, text, BOTH),
     ColumnType("instant", "TIMESTAMP", INSTANTS, instant, bind=sqlite_time),
-    ColumnType("fine_instant", "TIMESTAMP", FINE_INSTANTS, named=ORDER, bind=sqlite_time),
+    ColumnType("fine_instant", "TIMESTAMP", FINE_INSTANTS, bind=sqlite_time),
     ColumnType("calendar_day", "DATE", DATES, day, bind=date.isoformat),
     ColumnType("time_of_day", "TIME", [time(), time(8, 30), time(8, 30, 0, 500_000)], bind=time.isoformat),
     ColumnType("flag", "BOOLEAN", [True, False]),

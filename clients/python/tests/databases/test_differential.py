@@ -101,12 +101,12 @@ def test_times_that_are_assumed_to_be_utc_compare_with_date_functions(name: str,
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("fault", ["nine digits", "no report", "no uniqueness"])
+@pytest.mark.parametrize("fault", ["lost digits", "no report", "no uniqueness"])
 def test_a_planted_fault_is_found(fault: str, compare: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     index, wanted = relational._index, "binary_data" if fault == "no report" else "naive"
     monkeypatch.setattr(
         *{
-            "nine digits": (sqlite, "_timestamp", lambda _, text: encode_timestamp(text, has_nine_digits=True)),
+            "lost digits": (sqlite, "_timestamp", lambda _, text: encode_timestamp(text[:19])),
             "no report": (relational, "difference_notes", lambda _: []),
             "no uniqueness": (relational, "_index", lambda *given: replace(index(*given), unique=False)),
         }[fault]

@@ -9,6 +9,7 @@ use pyo3::types::{PyBytes, PyDict};
 use super::decimals::is_short;
 use super::literal::{self, Literal};
 use super::{AttributeReader, Document};
+use crate::times;
 
 const BYTES_MAX: usize = 1024;
 const SIGN: u64 = 1 << 63;
@@ -80,25 +81,27 @@ impl EntryWriter {
 }
 
 /// Build an entity's key in an index; empty if it has no entry.
-fn key((prefix, attributes, is_sparse, _is_legacy): &Index, values: &[Literal<'_>], uuid: &[u8], key: &mut Vec<u8>) {
+fn key((prefix, attributes, is_sparse, is_legacy): &Index, values: &[Literal<'_>], uuid: &[u8], key: &mut Vec<u8>) {
     key.clear();
     if values.is_empty() || (*is_sparse && attributes.iter().any(|&at| values[at] == Literal::Null)) {
         return;
     }
     key.extend_from_slice(prefix);
     for &attribute in attributes {
-        sortable(&values[attribute], key);
+        sortable(&values[attribute], *is_legacy, key);
     }
     key.extend_from_slice(uuid);
 }
 
-fn sortable(value: &Literal<'_>, key: &mut Vec<u8>) {
+fn sortable(value: &Literal<'_>, is_legacy: bool, key: &mut Vec<u8>) {
     match *value {
         Literal::Null => key.push(2),
         Literal::Bool(value) => key.push(3 + u8::from(value)),
         Literal::Integer(value) => number(value as f64, key),
         Literal::Float(value) => number(value, key),
         Literal::Text(text) => {
+            let time = if is_legacy { None } else { times::key(text) };
+            let text = time.as_ref().map_or(text, times::Text::as_bytes);
             let end = key.len() + BYTES_MAX;
             key.push(6);
             key.extend_from_slice(&text[..text.len().min(BYTES_MAX)]); // without escapes it has no 00

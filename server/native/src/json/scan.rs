@@ -10,7 +10,7 @@ use pyo3::types::{PyBytes, PyList, PyTuple};
 
 use super::value_cache::{Key, ValueCache, Verdict};
 use super::{AttributeReader, Document};
-use crate::objects;
+use crate::{objects, times};
 
 /// The number of entities from which caching values pays off.
 const CACHE_THRESHOLD: usize = 256;
@@ -153,14 +153,15 @@ fn cached_value<'t>(
     Ok((known.verdict == Verdict::Passes).then(|| known.value.clone_ref(py)))
 }
 
-/// Whether all containers contain a value. An unhashable value (an array) passes.
+/// Whether all containers contain a value's time key. An unhashable value (an array) passes.
 fn is_among<'t>(
     py: Python<'_>,
     value: &Py<PyAny>,
     containers: &mut impl Iterator<Item = &'t Py<PyAny>>,
 ) -> PyResult<bool> {
     for container in containers {
-        match container.bind(py).contains(value) {
+        let time = times::key_of(value.bind(py))?;
+        match container.bind(py).contains(time.as_ref().unwrap_or(value)) {
             Ok(true) => {}
             Ok(false) => return Ok(false),
             Err(error) if error.is_instance_of::<PyTypeError>(py) => {}

@@ -10,7 +10,7 @@ use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyList, PyString, PyT
 use super::bytes::{put, put_varint, ByteReader};
 use super::key;
 use crate::json::value_cache::{Key, ValueCache};
-use crate::objects;
+use crate::{objects, times};
 
 // A value is a tag, a varint and, for some, content.
 const NONE: u8 = 0;
@@ -64,7 +64,7 @@ impl RowEncoder {
         for (&is_descending, column) in descending.iter().zip(&mut columns) {
             let offset = self.key.len();
             key::write(&mut self.key, &column, is_descending)?;
-            if utf8(&column).is_some() {
+            if utf8(&column).is_some_and(|text| times::key(text).is_none()) {
                 self.head(KEY_STRING, (self.key.len() - offset) as u64)?;
                 put_varint(&mut self.payload, offset as u64)?;
             } else {

@@ -10,7 +10,7 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyList, PyString};
 
 use super::bytes::put;
-use crate::objects;
+use crate::{objects, times};
 
 const END: u8 = 0;
 const NULL: u8 = 1;
@@ -38,9 +38,13 @@ pub fn write(out: &mut Vec<u8>, value: &Bound<'_, PyAny>, is_descending: bool) -
     let start = out.len();
     write_value(out, value, 0)?;
     if is_descending {
-        out[start..].iter_mut().for_each(|byte| *byte = !*byte);
+        invert(&mut out[start..]);
     }
     Ok(())
+}
+
+fn invert(key: &mut [u8]) {
+    key.iter_mut().for_each(|byte| *byte = !*byte);
 }
 
 /// Append the UTF-8 of the string whose key, in either direction, is `key`.
@@ -53,7 +57,7 @@ pub fn read_string(out: &mut Vec<u8>, key: &[u8]) -> PyResult<()> {
 
 fn write_value(out: &mut Vec<u8>, value: &Bound<'_, PyAny>, depth: usize) -> PyResult<()> {
     if let Ok(text) = value.cast_exact::<PyString>() {
-        write_string(out, text)
+        write_string(out, text, true)
     } else if let Ok(integer) = value.cast_exact::<PyInt>() {
         write_integer(out, integer)
     } else if let Ok(float) = value.cast::<PyFloat>() {
@@ -73,8 +77,8 @@ fn write_value(out: &mut Vec<u8>, value: &Bound<'_, PyAny>, depth: usize) -> PyR
     }
 }
 
-/// UTF-8 has no byte 0xff, so adding 1 to each frees 0 for the end.
-fn write_string(out: &mut Vec<u8>, text: &Bound<'_, PyString>) -> PyResult<()> {
+/// UTF-8 has no byte 0xff, so adding 1 to each frees 0 for the end. A name is never a time.
+fn write_string(out: &mut Vec<u8>, text: &Bound<'_, PyString>, is_value: bool) -> PyResult<()> {
     let with_surrogates;
     let utf8 = match text.to_str() {
         Ok(valid) => valid.as_bytes(),
@@ -83,6 +87,8 @@ fn write_string(out: &mut Vec<u8>, text: &Bound<'_, PyString>) -> PyResult<()> {
             with_surrogates.cast::<PyBytes>()?.as_bytes()
         }
     };
+    let time = if is_value { times::key(utf8) } else { None };
+    let utf8 = time.as_ref().map_or(utf8, times::Text::as_bytes);
     objects::reserve(out, utf8.len() + 2)?;
     out.push(STRING);
     out.extend(utf8.iter().map(|byte| byte.wrapping_add(1)));
@@ -164,7 +170,9 @@ fn write_object(out: &mut Vec<u8>, object: &Bound<'_, PyDict>, depth: usize) -> 
     names.sort()?;
     put(out, &[OBJECT])?;
     for name in names {
-        write(out, &name, true)?;
+        let start = out.len();
+        write_string(out, name.cast()?, false)?;
+        invert(&mut out[start..]);
         write_value(out, &object.as_any().get_item(name)?, depth)?;
     }
     put(out, &[END])

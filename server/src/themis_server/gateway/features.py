@@ -26,6 +26,7 @@ class Feature(Enum):
     ID_BLOCKS = "blocks of collection ids", "0.8"
     REMOVED_VALUES = "removing downsampled windows", "0.8"
     EXACT_SQL_TYPES = "the SQL types time and uuid, and those with a precision,", "0.8"
+    ROUNDED_INDEXES = "indexes on digits of ROUND, on weeks or on quarters", "0.8"
     EXACT_INDEXES = "indexes with exact decimals and times", "0.8"
 
 

@@ -258,10 +258,11 @@ From highest to lowest precedence; operators in one row have equal precedence.
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
 
 Order goes by type first, so `"9.99" > 100` is true. A query that orders a numeric string against a number, in a
-comparison or a `SORT`, gets a warning: use `TO_NUMBER`, or store numbers. So does one that compares
-[timestamps](../develop/data-types.md#datetimes) with nine and with three fractional digits, or one with a zone and
-one without, or a date with a midnight. A write that depends
+comparison or a `SORT`, gets a warning: use `TO_NUMBER`, or store numbers. A write that depends
 on the order of a numeric string and a number [fails](../develop/aql-writes.md#numbers-stored-as-strings).
+
+Strings compare by code point, and [times by time](../develop/data-types.md#datetimes). `-` reads a time as
+milliseconds since 1970.
 
 Integers are exact from -2^63 to 2^64-1, as in documents; beyond that they are floats. A number that is only
 moved keeps its digits. Operators treat fractions as doubles; the `DECIMAL_` functions

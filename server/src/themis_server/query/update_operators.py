@@ -21,8 +21,7 @@ from themis_server.query.filters.elements import ArrayMatching
 from themis_server.query.filters.parser import FilterError, mentions_operator
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeric_text
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
-from themis_server.query.values.order import sort_key
-from themis_server.query.values.timestamps import split_instant
+from themis_server.query.values.order import compare, sort_key
 from themis_server.schema.sql_types import cast_attributes
 from themis_server.storage import exact_json
 
@@ -252,9 +251,7 @@ def _is_less(left: bytes, right: bytes) -> bool:
     if not (left.startswith(b'"') and right.startswith(b'"')):
         raise UpdateOperatorError(f"{_type(left)} cannot be compared with {_type(right)}")
     one, other = msgspec.json.decode(left, type=str), msgspec.json.decode(right, type=str)
-    if (time := split_instant(one)) and (other_time := split_instant(other)):
-        return time < other_time
-    return one < other
+    return compare(one, other) < 0
 
 
 def _minimum(current: bytes, value: bytes) -> bytes:

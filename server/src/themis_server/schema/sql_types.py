@@ -55,10 +55,6 @@ _SCALE_MAX: Final = 9
 _NOON: Final = 12
 _DAY_S: Final = 86_400
 _TIME_LENGTH_MAX: Final = 35
-_MILLISECOND_BOUND: Final = re.compile(rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3}}0", re.ASCII)
-"""What `query.filters.instants` puts before all instants of a millisecond."""
-_FINER_BOUND: Final = re.compile(rf"{_DATE}T\d\d:\d\d:\d\d\.\d{{3,9}}[:\[]", re.ASCII)
-"""Its other bounds, which are no times."""
 _MIDNIGHT: Final = "T00:00:00.000"
 _EPOCH: Final = datetime(1970, 1, 1)
 
@@ -255,9 +251,7 @@ def cast_operand(value: Any, sql_type: str) -> Any:
             cast_operand(value, name) if name in TEMPORAL and value.__class__ is not str else value, sql_type
         )
     if value.__class__ is str:
-        if sql_type == "datetime" and _FINER_BOUND.fullmatch(value):
-            return value.replace("T", " ")
-        return value if sql_type == "timestamptz" and _MILLISECOND_BOUND.fullmatch(value) else _CASTS[sql_type](value)
+        return _CASTS[sql_type](value)
     if value.__class__ in (int, float) and sql_type in TEMPORAL:  # as from DATE_NOW
         try:
             return _respelled(sql_type, (_EPOCH + timedelta(milliseconds=value)).isoformat())

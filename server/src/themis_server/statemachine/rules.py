@@ -41,6 +41,7 @@ need them.
    - sorted runs are ingested (see `ingestion`)
 6  release 0.8
    - an index that is not legacy tells long decimals apart, and its expressions calculate exactly
+   - such an index holds and compares times by their `time_key`, and its `DATE_DIFF` follows the calendar
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""A range that meets a decimal, duration or time in another encoding fails, and names the command that converts it."""
+"""A range that meets a decimal or a duration in another encoding fails, and names the command that converts it."""
 
 from __future__ import annotations
 
 import operator
 from contextlib import suppress
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 import pytest
 from pydantic import TypeAdapter
@@ -23,11 +23,9 @@ pytestmark = pytest.mark.medium
 RANGES = {"$gt": operator.gt, "$gte": operator.ge, "$lt": operator.lt, "$lte": operator.le}
 SIGNS = {"$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
 ACCESS = ["scan", "columns", "index"]
-NOON = "2026-03-01T12:00:00.000Z"
 OLDER = [
     *[(text, 60, "--duration") for text in ("PT9S", "PT48H", "-P2D", "PT-1M-30S")],
     *[(text, 60, "--decimal") for text in ("5.00", "75.00", "-0.5", "1E+3")],
-    *[(f"2026-03-{text}", NOON, "--datetime") for text in ("01T18:00:00+09:00", "01T08:00:00.250000-08:00")],
 ]
 
 
@@ -89,34 +87,6 @@ def test_a_filter_without_a_query_fails(value, bound, option):
     for name in RANGES:
         with pytest.raises(QueryError, match=option):
             Matcher(parse({"v": {name: bound}})).matches({"v": value})
-
-
-@pytest.mark.parametrize("access", ACCESS)
-@pytest.mark.parametrize("name", RANGES)
-def test_a_time_in_utc_with_other_digits_gives_the_right_result_or_fails(name, access):
-    outcomes = set()
-    for bound in (NOON, "2026-03-01T12:00:00.500Z", "2026-03-01T12:00:00.250001000Z"):
-        for text in ("11:59:59Z", "12:00:00Z", "12:00:00.250000Z", "12:00:00.5Z", "12:00:00+00:00", "12:00:01Z"):
-            value = f"2026-03-01T{text}"
-            store = calls(value, access)
-            statement = statements.find(selection({"v": {name: bound}}))
-            query = f"FOR c IN calls FILTER c.v {SIGNS[name]} @b RETURN c", {"b": bound}
-            for text_of_query, params in ((statement.text, statement.params), query):
-                try:
-                    found = "old" in [one["_key"] for one in run_query(text_of_query, store, params).rows]
-                except QueryError as error:
-                    assert text.startswith("12:00:00") and "--datetime" in str(error)  # noqa: PT017, PT018
-                    outcomes.add("failed")
-                else:
-                    assert found == RANGES[name](*map(datetime.fromisoformat, (value, bound))), (value, bound)
-                    outcomes.add(found)
-    assert outcomes == {True, False, "failed"}
-
-
-@pytest.mark.parametrize("access", ACCESS)
-def test_a_half_open_range_takes_whole_seconds_in_utc(access):
-    where = {"v": {"$gte": NOON, "$lt": "2026-03-02T00:00:00.000Z"}}
-    assert run(statements.count(selection(where)), calls("2026-03-01T12:00:00Z", access)).rows == [1]
 
 
 @pytest.mark.parametrize("access", ACCESS)

@@ -11,15 +11,6 @@ __all__ = ["Difference", "UniqueDifference", "difference_notes", "unique_note"]
 class Difference(StrEnum):
     """Why a query may get another answer from a column, and the remedy."""
 
-    NO_ZONE = (
-        "times without a zone differ from the results of AQL's date functions, which end in Z; "
-        'bind naive datetimes and compare with RTRIM(result, "Z"), or copy with --assume-utc'
-    )
-    DATE = "dates differ from the results of AQL's date functions; bind dates, or compare with LEFT(result, 10)"
-    MIXED_ZONES = "only some times have a zone; compare their DATE_TIMESTAMP(), or copy with --assume-utc"
-    MICROSECONDS = (
-        'a whole millisecond sorts after the finer times of that millisecond; sort by RTRIM(time, "Z") if that matters'
-    )
     FAR_YEARS = "years before 1 or after 9999 do not sort by time"
     KEY_AS_STORED = "the values of a key are not converted, so they do not equal datetimes or booleans"
     DURATION_TEXT = "intervals stay ISO 8601 text, which does not sort by length"

@@ -175,8 +175,6 @@ class _Snapshot:
             relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
             findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS, Difference.MONTHS}
         type_, domains = relation.types[row.name], self._types.domains(row.type)
-        if self._options.has_nine_digits or type_.name == "timestamp":
-            findings = findings - {Difference.MICROSECONDS}
         column = relation.table.columns[row.name] = Column(
             row.name,
             {**type_.schema, **({"description": row.comment} if row.comment else {})},

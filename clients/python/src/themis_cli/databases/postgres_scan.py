@@ -26,10 +26,6 @@ def _tests(column: str, type_: ValueType) -> Iterator[tuple[Difference, str]]:
     if type_.name in ("date", "timestamp", "timestamptz"):
         is_far = f"({column} < '0001-01-01' OR {column} >= '10000-01-01')"
         yield Difference.FAR_YEARS, f"{is_far} AND isfinite({column})"
-    if type_.name in ("timestamp", "timestamptz"):
-        yield Difference.MICROSECONDS, f"{column} <> date_trunc('milliseconds', {column})"
-    elif type_.has_timestamps:
-        yield Difference.MICROSECONDS, f"{column}::text ~ ':[0-9][0-9][.][0-9]{{4}}'"
     if type_.has_intervals and type_.name != "interval":
         yield Difference.DURATION_TEXT, f"{column}::text ~ '{MONTHS}|infinity'"
     if type_.name == "interval":

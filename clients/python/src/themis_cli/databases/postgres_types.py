@@ -65,7 +65,6 @@ class ValueType(NamedTuple):
     kind: str = ""
     converter: _Converter | None = None
     casts: tuple[str, ...] = ()
-    has_timestamps: bool = False
     has_intervals: bool = False
     difference: Difference | None = None
     uniqueness: UniqueDifference | None = None
@@ -167,10 +166,10 @@ def _known_types(options: SourceOptions) -> list[ValueType]:
         ),
         ValueType("uuid", {**_STRING, "format": "uuid"}, "uuid"),
         ValueType("bytea", {**_STRING, "contentEncoding": "base64"}, converter=_bytes, difference=Difference.BYTES),
-        ValueType("date", {**_STRING, "format": "date"}, "date", _date, difference=Difference.DATE),
+        ValueType("date", {**_STRING, "format": "date"}, "date", _date),
         ValueType("time", _STRING, converter=_time),
-        ValueType("timestamp", moment, "timestamp", local, has_timestamps=True, difference=Difference.NO_ZONE),
-        ValueType("timestamptz", moment, "timestamptz", instant, has_timestamps=True),
+        ValueType("timestamp", moment, "timestamp", local),
+        ValueType("timestamptz", moment, "timestamptz", instant),
         ValueType("interval", _NUMBER, "number", _seconds, has_intervals=True),
         *(_nested(ValueType(name, {}, converter=storable_json)) for name in ("json", "jsonb")),
         _nested(ValueType("hstore", {"type": ["object"]})),
@@ -230,7 +229,6 @@ def _bit_type(name: str, length: int) -> ValueType:
 
 def _record_type(fields: Mapping[str, ValueType]) -> ValueType:
     return _nested(ValueType("record", {"type": ["object"]}, converter=partial(_composite, fields)))._replace(
-        has_timestamps=any(field.has_timestamps for field in fields.values()),
         has_intervals=any(field.has_intervals for field in fields.values()),
     )
 

@@ -138,7 +138,7 @@ def declare_types(tables: Iterable[Table]) -> None:
     for column in [column for table in tables for column in table.columns.values() if column.sql_type]:
         column.schema[SQL_TYPE] = column.sql_type
         column.schema.setdefault("type", ["string"])
-        column.differences -= {Difference.NO_ZONE, Difference.DATE, Difference.PADDING, Difference.KEY_AS_STORED}
+        column.differences -= {Difference.PADDING, Difference.KEY_AS_STORED}
         if column.uniqueness is UniqueDifference.PADDING:
             column.uniqueness = None
 

@@ -141,10 +141,9 @@ class _Snapshot:
             column.differences = {found for needed, found in _DIFFERENCES if needed <= classes}
             if {"blob", "text"} <= classes:
                 column.uniqueness = UniqueDifference.MIXED_TYPES
-            if declared == "DATE" and classes <= {"text", "null"}:
-                column.differences.add(Difference.DATE)
-                if not self._exists(name, f"{quote(own)} IS NOT date({quote(own)})"):
-                    column.sql_type = "date"
+            is_date = declared == "DATE" and classes <= {"text", "null"}
+            if is_date and not self._exists(name, f"{quote(own)} IS NOT date({quote(own)})"):
+                column.sql_type = "date"
             if own not in keys:  # a conversion could make two keys equal
                 self._apply_declared_type(name, column, declared)
             elif any(re.match(pattern, declared) for pattern in _DECLARED):
@@ -188,18 +187,14 @@ class _Snapshot:
     def _describe_timestamps(self, name: str, column: Column) -> None:
         quoted = quote(column.name)
         has_zone = f"substr({quoted}, 17) GLOB '*[Z+-]*'"
-        found = f"max(timestamp_digits(CAST({quoted} AS BLOB))) > 3, max({has_zone}), min({has_zone})"
-        is_precise, has_any, has_all = self._connection.execute(f"SELECT {found} FROM {quote(name)}").fetchone()
+        found = f"max({has_zone}), min({has_zone})"
+        has_any, has_all = self._connection.execute(f"SELECT {found} FROM {quote(name)}").fetchone()
         if self._options.assumes_utc:
             has_any = has_all = True
         if has_any:
             column.kind = "timestamptz"
         if has_all or not has_any:
             column.sql_type = column.kind
-        if not has_all:
-            column.differences.add(Difference.MIXED_ZONES if has_any else Difference.NO_ZONE)
-        elif is_precise and not self._options.has_nine_digits:
-            column.differences.add(Difference.MICROSECONDS)
 
     def _settle_primary_key(self, name: str, table: Table) -> None:
         columns = list(map(quote, table.primary_key))

@@ -29,6 +29,7 @@ from themis_server.coordinator.workers.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.reads.sampling import sample_fields_of
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
@@ -40,6 +41,7 @@ from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
+from themis_server.query.indexing.legacy import needs_new_format
 from themis_server.security.rights import Principal
 from themis_server.shard.background.ttl import TTL
 
@@ -176,6 +178,8 @@ class IndexHandlers:
         kind = PERSISTENT if body.type is msgspec.UNSET else body.type
         definition = definition_of(body, kind, expressions)
         fields = definition.fields
+        if needs_new_format(fields, definition.where):
+            self._gateway.require(Feature.ROUNDED_INDEXES)
         is_unique = body.unique is True
         if is_unique and kind != PERSISTENT:
             detail = f"an index of type {kind} cannot be unique; create a unique index of type persistent beside it"

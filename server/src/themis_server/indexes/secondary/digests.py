@@ -11,6 +11,7 @@ from hashlib import blake2b
 from typing import Any, Final
 
 from themis_server.storage.exact_json import LongDecimal
+from themis_server.storage.time_keys import time_key
 
 _DIGEST_BYTES: Final = 16
 _INTEGERS_BELOW: Final = 1 << 64
@@ -27,7 +28,7 @@ def _canonical(value: Any, is_legacy: bool) -> bytes:
     """Encode a value so that no encoding is the beginning of another."""
     kind = value.__class__
     if kind is str:
-        encoded = value.encode()
+        encoded = (value if is_legacy else time_key(value)).encode()
         return b"s%d:%b" % (len(encoded), encoded)
     if type(value) is LongDecimal:
         if is_legacy:
@@ -45,6 +46,6 @@ def _canonical(value: Any, is_legacy: bool) -> bytes:
         return b"[%b]" % b"".join([_canonical(one, is_legacy) for one in value[:count]])
     if kind is dict:
         names = [name for name in sorted(value) if value[name] is not None]
-        members = [_canonical(name, is_legacy) + _canonical(value[name], is_legacy) for name in names]
+        members = [_canonical(name, is_legacy=True) + _canonical(value[name], is_legacy) for name in names]
         return b"{%b}" % b"".join(members)
     return _CONSTANTS[value]

@@ -29,6 +29,7 @@ from themis_server.indexes.secondary.key_encoding import (
 )
 from themis_server.storage.keys import after_prefix
 from themis_server.storage.references import EDGE_ENDPOINTS
+from themis_server.storage.time_keys import has_time, is_time, key_bounds, time_key
 
 ENTRIES_MAX: Final = 1000
 """A document with more entries in one index gets only `OVERFLOW_ENTRY`, which every lookup reads."""
@@ -74,8 +75,8 @@ class Index(msgspec.Struct, array_like=True, frozen=True, cache_hash=True):
     inputs: tuple[str, ...] = ()
     """The top-level attributes that its expressions and its predicate read."""
     is_legacy: bool = True
-    """Whether it has the format of release 0.7, in which numbers are doubles, and expressions have the results of that
-    release. An index never changes its format: see `metadata.ddl.indexes`."""
+    """Whether it has the format of release 0.7, in which numbers are doubles, times are text, and expressions have
+    the results of that release. An index never changes its format: see `metadata.ddl.indexes`."""
 
     def encode(self, value: Any) -> bytes:
         """Return a value as its entries have it."""
@@ -234,7 +235,7 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     equal, fields = condition.equal, index.fields
     if len(fields) == len(equal) == 1 and len(equal[0]) == 1 and _STAR not in fields[0]:
         (value,) = equal[0]
-        if value.__class__ in (str, int):
+        if value.__class__ in (str, int) and not (index.is_legacy and is_time(value)):
             entry = encode_sortable(value, index.is_legacy)
             return [EntrySpan(entry, after_prefix(entry))]
     if not all(equal):
@@ -242,7 +243,36 @@ def spans(index: Index, condition: IndexCondition) -> list[Span] | None:
     if prod(map(len, condition.equal)) > SPANS_MAX or (index.sparse and _matches_nulls(index, condition)):
         return None
     found = [OVERFLOW_SPAN] if _STAR in " ".join(fields) else []
-    return found + _bounded(index, condition)
+    return found + (_legacy_spans(index, condition) if index.is_legacy else _bounded(index, condition))
+
+
+def _legacy_spans(index: Index, condition: IndexCondition) -> list[Span]:
+    """A legacy index orders times by their text, so a lookup reads the days around each, whatever field follows."""
+    for at, values in enumerate(condition.equal):
+        if any(map(has_time, values)):
+            ranges = [IndexCondition(condition.equal[:at], one, one, True, True) for one in values]
+            return _disjoint([span for one in ranges for span in _legacy_spans(index, one)])
+    ends = [condition.low, condition.high]
+    for at, end in enumerate(ends):
+        if end.__class__ is str:
+            ends[at] = key_bounds(time_key(end))[at]
+        elif has_time(end):
+            ends[at] = None if at else []
+    if ends == [condition.low, condition.high]:
+        return _bounded(index, condition)
+    has_high = condition.has_high and (ends[1] is not None or condition.high is None)
+    is_open = condition.is_open[0] and ends[0] == condition.low, condition.is_open[1] and ends[1] == condition.high
+    return _bounded(index, IndexCondition(condition.equal, ends[0], ends[1], condition.has_low, has_high, is_open))
+
+
+def _disjoint(overlapping: Iterable[Span]) -> list[Span]:
+    found: list[Span] = []
+    for span in sorted(overlapping):
+        if found and span.start <= found[-1].end:
+            found[-1] = Span(found[-1].start, max(found[-1].end, span.end))
+        else:
+            found.append(span)
+    return found
 
 
 def exact_spans(index: Index, condition: IndexCondition) -> list[Span] | None:

@@ -2,7 +2,7 @@
 
     null, false, true   02, 03, 04
     number              05, then the double with bits flipped so that byte order is numeric order
-    string              06, UTF-8 with 00 escaped as 00 FF, then 00 01
+    string              06, the UTF-8 of its `time_key` with 00 escaped as 00 FF, then 00 01
     array               07, the elements without trailing nulls, then 01
     object              08, the non-null attributes by name: the inverted name, FF, the value; then 01
 
@@ -12,7 +12,8 @@ only the `ordering_prefix` of a greater value is never less. Lookups therefore i
 find.
 
 A short number is an integer below 2^52, or a smaller fraction of up to 15 digits. No other number shares its double: a
-`LongDecimal` that would gets the adjacent one on its side, which is never short. Not so in a legacy index.
+`LongDecimal` that would gets the adjacent one on its side, which is never short. Not so in a legacy index, which
+also has the text of times.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from math import inf, nextafter
 from typing import Any, Final
 
 from themis_server.storage.exact_json import LongDecimal
+from themis_server.storage.time_keys import FINER, key_bounds, time_key
 
 BYTES_MAX: Final = 1024
 DEPTH_MAX: Final = 16
@@ -47,7 +49,7 @@ def encode_sortable(value: Any, is_legacy: bool = False) -> bytes:
     """Encode a value in at most `BYTES_MAX` bytes; see `Index.is_legacy`."""
     kind = value.__class__
     if kind is str:
-        return _string(value)[:BYTES_MAX]
+        return _string(value if is_legacy else time_key(value))[:BYTES_MAX]
     if kind is int or kind is float:
         if type(value) is LongDecimal and not is_legacy and _is_short(float(value)):
             value = nextafter(value, value.side * inf)
@@ -66,17 +68,17 @@ def string_prefix(text: str) -> bytes:
 
 
 def decode_string(entry: bytes) -> str | None:
-    """Decode a string; None if the entry is of another type or was truncated."""
+    """Decode a string, and a time to the millisecond; None if the entry is of another type or was truncated."""
     if entry[:1] != b"\x06" or not entry.endswith(b"\x00\x01"):
         return None
-    return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass")
+    return entry[1:-2].replace(b"\0\xff", b"\0").decode("utf-8", "surrogatepass").partition(FINER)[0]
 
 
 def is_exact_scalar(value: Any, is_legacy: bool = False) -> bool:
     """Whether a value is a scalar whose encoding compares with that of any other value as the values do."""
     kind = value.__class__
     if kind is str:
-        return len(_string(value)) < BYTES_MAX
+        return len(_string(value)) < BYTES_MAX and not (is_legacy and key_bounds(value) != (value, value))
     if kind is int or kind is float:
         return not is_legacy and _is_short(value)
     return kind is not list and kind is not dict

@@ -18,6 +18,7 @@ from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import Index, ScanOrder, Span
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
+from themis_server.storage.time_keys import has_time
 
 MATCHES_MAX: Final = 10_000
 """The most copies that one lookup reads in a shard."""
@@ -138,7 +139,7 @@ def routing_key(parts: Sequence[Any], is_legacy: bool) -> bytes | None:
     try:
         limit = _LEGACY_NUMBER_LIMIT if is_legacy else _NUMBER_LIMIT
         is_exact = all([part.__class__ is str or _is_exact(part, limit, 0) for part in parts])
-        return digest_of(parts, is_legacy) if is_exact else None
+        return digest_of(parts, is_legacy) if is_exact and not (is_legacy and any(map(has_time, parts))) else None
     except UnicodeEncodeError:
         return None
 

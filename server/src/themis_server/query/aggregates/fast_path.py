@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from themis_server.query.values.arrays import NUMBERS, TEXTS
 from themis_server.storage.exact_json import DECIMALS
+from themis_server.storage.time_keys import time_key
 
 
 def _sum(values: Sequence[Any]) -> Any:
@@ -24,11 +25,11 @@ def _are_comparable(values: Sequence[Any]) -> bool:
 
 
 def _least(values: Sequence[Any]) -> Any:
-    return min(values) if _are_comparable(values) else None
+    return min(values, key=time_key) if _are_comparable(values) else None
 
 
 def _greatest(values: Sequence[Any]) -> Any:
-    return max(values) if _are_comparable(values) else None
+    return max(values, key=time_key) if _are_comparable(values) else None
 
 
 FAST_PATHS: Final[dict[str, Callable[[Sequence[Any]], Any]]] = {

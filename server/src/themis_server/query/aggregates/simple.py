@@ -12,6 +12,7 @@ from themis_server.query.errors import Number
 from themis_server.query.run import Run
 from themis_server.query.values.numbers import bits_of
 from themis_server.query.values.order import compare
+from themis_server.storage.time_keys import time_key
 
 
 class _Count:
@@ -65,23 +66,24 @@ class _Push:
 class _Extreme:
     """MIN or MAX, ignoring nulls."""
 
-    __slots__ = ("_best", "_kind", "_sign")
+    __slots__ = ("_best", "_key", "_kind", "_sign")
 
     def __init__(self, sign: int) -> None:
         """Start with `sign` -1 for MIN or 1 for MAX."""
         self._sign = sign
         self._best: Any = None
+        self._key: Any = None
         self._kind: type | None = None
         """The type of the current extreme, if Python compares that type as AQL does."""
 
     def add(self, run: Run, value: Any) -> None:
-        best = self._best
-        if value.__class__ is self._kind:
-            if value > best if self._sign > 0 else value < best:
-                self._best = value
-        elif value is not None and (best is None or compare(value, best) == self._sign):
-            self._best = value
-            self._kind = value.__class__ if value.__class__ in (int, float, str) else None
+        if (kind := value.__class__) is self._kind:
+            key = time_key(value) if kind is str else value
+            if key > self._key if self._sign > 0 else key < self._key:
+                self._best, self._key = value, key
+        elif value is not None and (self._best is None or compare(value, self._best) == self._sign):
+            self._best, self._key = value, time_key(value)
+            self._kind = kind if kind in (int, float, str) else None
 
     def partial(self) -> Any:
         return self._best

@@ -13,7 +13,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.order import sort_key
-from themis_server.query.values.timestamps import check_sort_column
+from themis_server.storage.time_keys import time_key
 
 ONCE: Final = (None,)
 """The single input row of a query that does not begin with FOR."""
@@ -52,9 +52,6 @@ def sort_rows(run: Run, rows: list[Row], descending: tuple[bool, ...], limit: in
     """Stably sort rows by their leading columns, one per entry of `descending`."""
     for position in mixed_columns(order_rows(rows, descending)):
         check_sorting(run, [row[position] for row in rows])
-    for position in range(len(descending)) if rows else ():
-        end = -1 if rows[0][position] is None else 0
-        check_sort_column(run, rows[end][position], map(itemgetter(position), rows))
     return rows if limit is None else rows[:limit]
 
 
@@ -69,20 +66,21 @@ def mixed_columns(kinds: list[set[type]]) -> list[int]:
 
 
 def last_key(rows: list[Row]) -> tuple[type | None, Any]:
-    """Return the type and value of the last row's first column; no type unless Python orders it as AQL does."""
+    """Return the type and `time_key` of the last row's first column; no type unless Python orders it as AQL does."""
     value = rows[-1][0] if rows else None
-    return (value.__class__ if value.__class__ in _ORDERED else None), value
+    return (value.__class__ if value.__class__ in _ORDERED else None), time_key(value)
 
 
 def _sort(rows: list[Any], position: int, *, reverse: bool = False) -> set[type]:
-    """Sort by one column, on the raw values if Python orders them as AQL does. Return the column's types."""
+    """Sort by one column, without `sort_key` if it has only numbers or only strings. Return the column's types."""
     kinds = set(map(type, map(itemgetter(position), rows)))
+    key: Callable[[Any], Any] = (lambda row: time_key(row[position])) if str in kinds else itemgetter(position)
     if kinds <= NUMBERS or kinds == _STRINGS:
-        rows.sort(key=itemgetter(position), reverse=reverse)
+        rows.sort(key=key, reverse=reverse)
     elif kinds <= NUMBERS | _NULLS or kinds == _STRINGS | _NULLS:
         nulls = [row for row in rows if row[position] is None]
         others = [row for row in rows if row[position] is not None]
-        others.sort(key=itemgetter(position), reverse=reverse)
+        others.sort(key=key, reverse=reverse)
         rows[:] = others + nulls if reverse else nulls + others
     else:
         rows.sort(key=lambda row: sort_key(row[position]), reverse=reverse)

@@ -126,8 +126,10 @@ class _TableWriter:
         line(self._check)
         if piece is not None:
             line(f"if {self.name}.is_bypassed: {self.name}.pieces.append([{', '.join(piece)}]); continue")
-        line(f"{state} = {table}.get({key} := ({', '.join(map(self._write.key, names))}))")
-        line(f"if {state} is None: {table}[{key}] = {state} = {self._initial}")
+        # Most strings are their own keys, so a row that finds its group by them needs no others.
+        line(f"{state} = {table}.get(({', '.join([self._write.key(name, by_time=False) for name in names])}))")
+        is_new = f"({state} := {table}.get({key} := ({', '.join(map(self._write.key, names))}))) is None"
+        line(f"if {state} is None and {is_new}: {table}[{key}] = {state} = {self._initial}")
 
 
 class AggregateWriter:

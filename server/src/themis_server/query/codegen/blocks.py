@@ -543,7 +543,8 @@ class BlockWriter:
         beyond = "<" if descending else ">"
         if len(columns) == 1:
             beyond += "="
-        function.line(f"if ({first} := {columns[0]}).__class__ is {kind} and {first} {beyond} {last}: continue")
+        key = f"(time_key({first}) if {kind} is str else {first})"
+        function.line(f"if ({first} := {columns[0]}).__class__ is {kind} and {key} {beyond} {last}: continue")
         columns[0] = first
         return (
             f"if len(@) > {rows_max} + TOP_K_SLACK: @[:] = sort_rows(run, @, {ordering}); {kind}, {last} = last_key(@)"

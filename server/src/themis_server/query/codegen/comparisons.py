@@ -10,7 +10,7 @@ from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
-from themis_server.query.values.timestamps import checked_lengths, other_or_midnight_lengths
+from themis_server.storage.time_keys import is_time, time_key
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.expressions import ExpressionWriter
@@ -52,45 +52,23 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
             return _with_constant(write, MIRRORED[operator], right, left)
     if operator in ("IN", "NOT IN") and isinstance(right, Array):
         literals = [item.value for item in right.items if isinstance(item, Literal)]
-        if len(literals) == len(right.items) and not any(map(other_or_midnight_lengths, literals)):
+        if len(literals) == len(right.items) and not any(map(is_time, literals)):
             return _in_literals(write, operator, left, literals)
     if operator in ("IN", "NOT IN"):
-        return _membership(write, operator, left, right)
+        return _call(operator, write.value(left), _array(write, right))
     if operator in MIRRORED:
         (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
         # Not `and`: short-circuiting would skip the second assignment.
         is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        products = "MIXED_LENGTHS" if operator in ("==", "!=") else "ORDERED_LENGTHS"
-        may_be_mixed = f"{again}.__class__ is str and len({again}) * len({other_again}) in {products}"
-        check = _timestamp_check(operator, again, other_again)
-        plain = f"{may_be_mixed} and {check} or {again} {operator} {other_again}"
+        keys = f"time_key({again}) {operator} time_key({other_again})"
+        plain = f"{keys} if {again}.__class__ is str else {again} {operator} {other_again}"
         return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
     return _call(operator, write.value(left), write.value(right))
-
-
-def _timestamp_check(operator: str, left: str, right: str) -> str:
-    if operator in ("==", "!="):
-        return f"check_equality(run, {left}, {right})"
-    return (
-        f"check_time_order(run, {left}, {right})"
-        if operator in ("<", ">=")
-        else f"check_time_order(run, {right}, {left})"
-    )
 
 
 def _call(operator: str, left: str, right: str) -> str:
     """Return a call of the generic implementation of an operator."""
     return f"{_FUNCTIONS[operator]}({'run, ' if operator in _WITH_RUN else ''}{left}, {right})"
-
-
-def _membership(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
-    """Generate a membership test against any array."""
-    (value, again), (array, array_again) = _named(write, write.value(left)), _named(write, _array(write, right))
-    # Not `and`: short-circuiting would skip the second assignment.
-    may_be_mixed = f"({value}.__class__ is str) & ({array} is not None) and len({again}) in TIMESTAMP_LENGTHS"
-    return (
-        f"({may_be_mixed} and check_membership(run, {again}, {array_again}) or {_call(operator, again, array_again)})"
-    )
 
 
 def _array(write: ExpressionWriter, node: Node) -> str:
@@ -118,8 +96,6 @@ def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
     compare = _FUNCTIONS[node.operator]
     if node.operator in _WITH_RUN:
         compare = f"partial({compare}, run)"
-    elif node.operator in MIRRORED:
-        compare = f"partial(checked_equality, run, {compare})"
     return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {compare})"
 
 
@@ -148,24 +124,33 @@ def _constant_kind(node: Node) -> str | None:
 
 def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant: Node) -> str:
     kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
-    if kind != "str" or (isinstance(constant, Literal) and not checked_lengths(operator, constant.value)):
+    if kind != "str":
         return _compare_as(write, kind, operator, value, other)
-    (value, again), lengths = _named(write, value), write.once(f"checked_lengths({operator!r}, {other})")
-    tests = [lengths, f"{value}.__class__ is str"]
-    if value != again:
-        tests.reverse()  # the assignment must not be skipped
-    check = f"{' and '.join(tests)} and len({again}) in {lengths} and {_timestamp_check(operator, again, other)}"
-    return f"({check} or {_compare_as(write, kind, operator, again, other)})"
+    if isinstance(constant, Literal) and not is_time(constant.value):
+        if operator in ("==", "!="):
+            return f"({value} {operator} {other})"
+        key = other
+    else:
+        key = (
+            write.constant(time_key(constant.value))
+            if isinstance(constant, Literal)
+            else write.once(f"time_key({other})")
+        )
+    if operator not in ("==", "!="):
+        return _compare_as(write, kind, operator, value, other, key)
+    if isinstance(constant, Literal):
+        return f"(time_key({value}) {operator} {key})"
+    value, again = _named(write, value)
+    is_equal = f"({value} == {other} or {write.once(f'is_time({other})')} and time_key({again}) == {key})"
+    return is_equal if operator == "==" else f"(not {is_equal})"
 
 
-def _compare_as(write: ExpressionWriter, kind: str | None, operator: str, value: str, other: str) -> str:
-    """Generate the comparison of any value with one of a known type."""
+def _compare_as(write: ExpressionWriter, kind: str | None, operator: str, value: str, other: str, key: str = "") -> str:
+    """Generate the comparison of any value with one of a known type. A string is given with its `key`."""
     if operator in ("==", "!="):
         negation = "not " if operator == "!=" else ""
         if kind == "null":
             return f"({value} is {negation}None)"
-        if kind == "str":
-            return f"({value} {operator} {other})"
         if kind == "bool":
             return f"({value} is {negation}{other})"
     if kind == "null" or kind == "bool":
@@ -177,7 +162,8 @@ def _compare_as(write: ExpressionWriter, kind: str | None, operator: str, value:
         return f"({value} != {other} or {again}.__class__ is bool)"
     same, mismatching = ("in NUMBERS", "is str") if kind == "number" else ("is str", "in NUMBERS")
     others = "BELOW_NUMBERS" if operator[0] == "<" else "ABOVE_STRINGS"
+    plain = f"time_key({again}) {operator} {key}" if key else f"{again} {operator} {other}"
     return (
-        f"({again} {operator} {other} if {value}.__class__ {same} "
+        f"({plain} if {value}.__class__ {same} "
         f"else {_call(operator, again, other)} if {again}.__class__ {mismatching} else {again}.__class__ in {others})"
     )

@@ -56,8 +56,9 @@ from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import Block
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
-from themis_server.query.values import arrays, casts, order, timestamps
+from themis_server.query.values import arrays, casts, order
 from themis_server.query.values.strings import checked_concatenation
+from themis_server.storage.time_keys import is_time, time_key
 
 Program = Callable[[Run, Mapping[str, Any]], Iterator[Any]]
 """A compiled plan: takes the run and the bind parameters, and returns the rows."""
@@ -106,7 +107,6 @@ _MODULES: Final = (
     arrays,
     casts,
     order,
-    timestamps,
 )
 _BUILTINS: Final[dict[str, Any]] = {
     **vars(builtins),
@@ -128,9 +128,8 @@ _BUILTINS: Final[dict[str, Any]] = {
     "subtract": operators.subtract,
     "multiply": operators.multiply,
     "PLAIN": arrays.PLAIN,
-    "TIMESTAMP_LENGTHS": timestamps.TIMESTAMP_LENGTHS,
-    "MIXED_LENGTHS": timestamps.MIXED_LENGTHS,
-    "ORDERED_LENGTHS": timestamps.ORDERED_LENGTHS,
+    "is_time": is_time,
+    "time_key": time_key,
     "checked_concatenation": checked_concatenation,
     "FORMATTED": frozenset({int, str}),
     "ORDERED": frozenset({int, float, str}),

@@ -172,10 +172,13 @@ class ExpressionWriter:
                 return self.value(node)
         return f"to_bool({self.value(node)})"
 
-    def key(self, value: str) -> str:
-        """Return the Python expression for a hash key that follows AQL equality."""
+    def key(self, value: str, *, by_time: bool = True) -> str:
+        """Return the Python expression for a hash key that follows AQL equality; else strings are their own keys."""
         name = value if value.isidentifier() else self.name("t")
         again = value if name == value else f"({name} := {value})"
+        if by_time:
+            other = f"time_key({name}) if {name}.__class__ in PLAIN else key_of({name})"
+            return f"({name} if {again}.__class__ is int else {other})"
         return f"({name} if {again}.__class__ in PLAIN else key_of({name}))"
 
     def output(self, node: Node) -> str:

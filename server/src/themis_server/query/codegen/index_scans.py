@@ -121,7 +121,7 @@ def _lookups(write: ExpressionWriter, within: IndexRange) -> str:
         _values(write, value, is_list=is_list, is_endpoint=field in EDGE_ENDPOINTS)
         for value, is_list, field in zip(within.equal, within.is_list, within.index.fields, strict=False)
     )
-    sides = {one.operator[0]: one for one in restrictions if one.operator[0] in "<>"}
+    sides = {one.operator[0]: one for one in restrictions if one.operator in ("<", "<=", ">", ">=")}
     if len(sides) == len(restrictions):  # there is nothing to intersect
         found = f"[({index}, [{equal}], {_bound(write, sides.get('>'))}, {_bound(write, sides.get('<'))})]"
     else:

@@ -15,11 +15,16 @@ from themis_server.query.values.casts import to_string
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex
 from themis_server.query.values.prefixes import case_variants, like_prefix, regex_prefix, successor
+from themis_server.query.values.times import milliseconds_of
 from themis_server.schema.keys import key_spellings
 from themis_server.storage.references import UUID_CHARACTERS
+from themis_server.storage.time_keys import is_time, nearby_dates
 
 INTERVALS_MAX: Final = 64
 """A restriction that needs more intervals is left to the filter."""
+BY_TIME: Final = "TIME"
+_TIME_OF_DAY: Final = re.compile(r"([T ][\d:.Zz+-]*)?", re.ASCII)
+_DATE_LENGTH: Final = 10
 _UUID_CASES_MAX: Final = 8
 _NUMBER_START: Final = re.compile(r"-|-?\d+\.?\d*(?:e-?\d*)?", re.ASCII)
 
@@ -48,6 +53,13 @@ def lookups(
     """Return disjoint lookups, at least one, for the (operator, value, warns) of some `Restriction`s."""
     if not equal and any([operator == "REFERENCE" and not _references(value) for operator, value, _ in restrictions]):
         return [unusable_lookup(index)]  # a join would read the whole index for each row
+    if any(
+        [
+            operator.endswith(BY_TIME) and value.__class__ is str and not is_time(value)
+            for operator, value, _ in restrictions
+        ]
+    ):
+        return [unusable_lookup(index)]  # no number stands for it
     return [(index, equal, low, high) for low, high in intervals(restrictions)] or [empty_lookup(index)]
 
 
@@ -91,6 +103,8 @@ def _allowed(operator: str, value: Any, warns: bool) -> Sequence[Interval]:
             return [(None, Bound(value, operator == "<", warns))]
         case ">" | ">=":
             return [(Bound(value, operator == ">", warns), None)]
+        case _ if operator.endswith(BY_TIME):
+            return _times(operator.partition(" ")[0], value)
         case "!=":
             return _without([value])
         case "NOT IN":
@@ -102,12 +116,20 @@ def _allowed(operator: str, value: Any, warns: bool) -> Sequence[Interval]:
             prefixes = value if value.__class__ is list else [value]
             if len(prefixes) > INTERVALS_MAX or any([one.__class__ is not str for one in prefixes]):
                 return _EVERYTHING
-            return _union(map(_strings_from, prefixes))
+            return _union([interval for one in prefixes for interval in _strings_with(one)])
         case "REFERENCE":
             return _references(value) or _EVERYTHING
         case "ARITHMETIC":
             return _EVERYTHING if (solution := solve(*value)) is None else _cast_between(*solution)
     return _matching(operator, to_string(value))
+
+
+def _times(operator: str, bound: Any) -> Sequence[Interval]:
+    """Return the numbers and the strings whose `TO_TIME` satisfies a comparison."""
+    if not is_time(bound):
+        return _allowed(operator, bound, False)
+    number, text = Bound(milliseconds_of(bound), "=" not in operator), Bound(bound, "=" not in operator)
+    return [(None, number), (Bound(""), text)] if "<" in operator else [(number, Bound("", True)), (text, None)]
 
 
 def _references(value: Any) -> Sequence[Interval] | None:
@@ -143,7 +165,8 @@ def _matching(operator: str, pattern: str) -> Sequence[Interval]:
     prefixes = case_variants(prefix[:BYTES_MAX], INTERVALS_MAX) if operator == "ILIKE" else [prefix]
     if not prefixes[0]:
         return _EVERYTHING
-    strings = [_point(prefix)] if is_whole and operator == "LIKE" else map(_strings_from, prefixes)
+    is_point = is_whole and operator == "LIKE"
+    strings = [_point(prefix)] if is_point else [interval for one in prefixes for interval in _strings_with(one)]
     return _union([*strings, *[interval for one in prefixes for interval in _cast_to(one[:BYTES_MAX])]])
 
 
@@ -158,6 +181,12 @@ def _cast_to(prefix: str) -> list[Interval]:
 
 def _point(value: Any) -> Interval:
     return Bound(value), Bound(value)
+
+
+def _strings_with(prefix: str) -> list[Interval]:
+    """Return the strings that may have a prefix. A time is ordered by its key, which may be of another day."""
+    may_be_time = prefix[:1].isdigit() and (_TIME_OF_DAY.fullmatch(prefix[_DATE_LENGTH:]) or is_time(successor(prefix)))
+    return list(map(_strings_from, (may_be_time and nearby_dates(prefix)) or [prefix]))
 
 
 def _strings_from(prefix: str) -> Interval:

@@ -21,7 +21,6 @@ from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
 from themis_server.query.values.order import compare
 from themis_server.query.values.text_encodings import reject_text_number
-from themis_server.query.values.timestamps import check_time_order, is_date, midnights, misordered_ranges
 from themis_server.schema.durations import duration_seconds
 
 _CHARACTERS_SHOWN: Final = 40
@@ -37,17 +36,12 @@ def _holds_number(text: str) -> bool:
 
 
 def check_ordering(run: Run, left: Any, right: Any) -> None:
-    """Warn, once for each query, if one value is a number and the other one a string that holds a number.
-
-    Two strings are checked as timestamps, for `left < right` or `left >= right`.
-    """
+    """Warn, once for each query, if one value is a number and the other one a string that holds a number."""
     text, number = (left, right) if left.__class__ is str else (right, left)
     if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
         if run.checks_encodings:
             reject_text_number(text, number)
         _warn_of_mismatch(run, text, number)
-    elif number.__class__ is str:
-        check_time_order(run, left, right)
 
 
 def _warn_of_mismatch(run: Run, text: str, number: Any) -> None:
@@ -160,15 +154,8 @@ class TypeMismatch(NamedTuple):
 
 def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
     """Return the values to warn of when they are compared with any of some bounds."""
-    others = [bound for bound in bounds if bound is not None and not is_date(bound.value)]
-    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in others]
+    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in bounds if bound is not None]
     return list({one.ranges: one for one in found if one is not None}.values())
-
-
-def midnight_mismatches(low: Bound | None, high: Bound | None) -> list[TypeMismatch]:
-    """Return the midnights that `> date` wrongly includes, and that `<= date` wrongly leaves out."""
-    bounds = [bound for bound, is_open in ((low, True), (high, False)) if bound and bound.is_open is is_open]
-    return [TypeMismatch(bound.value, (midnights(bound.value),)) for bound in bounds if is_date(bound.value)]
 
 
 def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
@@ -177,20 +164,6 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
         return TypeMismatch(high.value, _NUMERIC_STRINGS)
     if low is not None and low.warns and low.value.__class__ in NUMBERS and high is not None and high.value == "":
         return TypeMismatch(low.value, _NUMERIC_STRINGS)  # a later IS_NUMBER has ended the range
-    if (
-        low is not None
-        and (others := misordered_ranges(low.value, with_prefixes=not low.is_open))
-        and others[0][0] < low.value
-    ):
-        return TypeMismatch(low.value, others)
-    if (
-        high is not None
-        and (others := misordered_ranges(high.value, with_prefixes=False))
-        and others[-1][0] > high.value
-    ):
-        return TypeMismatch(high.value, others)
     if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
         return TypeMismatch(low.value, (_ALL_NUMBERS,))
-    if high is not None and not high.is_open and is_date(high.value):
-        return TypeMismatch(high.value, (midnights(high.value),))
     return None

@@ -14,43 +14,12 @@ from themis_server.query.execution.spilled_table import Entry, SpilledTable, ent
 from themis_server.query.run import Run
 from themis_server.query.spill.space import MemoryWatch
 from themis_server.query.store import Collection, Predicate
-from themis_server.query.values.timestamps import check_equality, other_or_midnight_lengths
 
 _PACKED_KEYS: Final = 1024
 
 Table = dict[Any, list[Any]]
 Fill = Callable[[Table, Iterable[Any]], None]
 """Inserts entities into a table under their join keys."""
-
-
-class _TimestampTable(Table):
-    """A table with timestamps in its keys, which warns if a probe has them in another format."""
-
-    def __init__(self, run: Run, table: Table) -> None:
-        super().__init__(table)
-        self._run, self._sample = run, _sample_key(table)
-
-    @classmethod
-    def wrap(cls, run: Run, table: Table) -> Table:
-        return cls(run, table) if any(map(other_or_midnight_lengths, _sample_key(table))) else table
-
-    def get(self, key: Any, default: Any = None) -> Any:
-        return self[key] if key in self else default  # noqa: SIM401
-
-    def __contains__(self, key: object) -> bool:
-        if super().__contains__(key):
-            return True
-        for one, other in zip(_key_parts(key), self._sample, strict=False):
-            check_equality(self._run, one, other)
-        return False
-
-
-def _sample_key(table: Table) -> tuple[Any, ...]:
-    return _key_parts(next(filter(None, table), None))
-
-
-def _key_parts(key: Any) -> tuple[Any, ...]:
-    return key if key.__class__ is tuple else (key,)
 
 
 class HashTable:
@@ -119,7 +88,7 @@ class HashTable:
                 spilled, count = spilled or SortedRuns(run.spill, (False,)), 0
                 spilled.spill(_take_entries(table))
         if run.spill is None or spilled is None:
-            return _TimestampTable.wrap(run, table)
+            return table
         spilled.spill(_take_entries(table))
         return SpilledTable(run.spill, spilled, spilled.spilled_bytes)
 

@@ -14,6 +14,7 @@ from themis_server.query.comparisons.numeric_strings import check_sorting
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.documents.scan import Read, scan_pages
 from themis_server.query.execution.index_scan import FULL_SCAN_OF_REST, count_lookups
+from themis_server.query.execution.legacy_order import in_time_order
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.order import compare
@@ -62,6 +63,8 @@ class IncrementalSort:
         batches = self._run.store.ordered_index_scan(collection, [(self._index.number, everything)], order)
         if batches is None:
             return None
+        if self._index.is_legacy:
+            batches = in_time_order(batches, self._index, 0, descends=self._descends)
         return chain.from_iterable(map(read, self._pages(collection, batches, isinstance(read, FieldReader))))
 
     def _pages(

@@ -16,9 +16,7 @@ from themis_server.indexes.secondary.entries import (
     OVERFLOW_SPAN,
     SPANS_MAX,
     Index,
-    ScanOrder,
     Span,
-    Ties,
     parse_field,
 )
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
@@ -27,7 +25,6 @@ from themis_server.query.comparisons.numeric_strings import (
     check_ordering,
     compare_operands,
     excluded_mismatch,
-    midnight_mismatches,
     mismatches,
 )
 from themis_server.query.documents.decoding import FieldReader
@@ -38,17 +35,10 @@ from themis_server.query.indexing.extractor import field_value
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
-from themis_server.query.values.text_encodings import with_any_offset
-from themis_server.query.values.timestamps import (
-    check_equality,
-    check_time_order,
-    is_date,
-    other_lengths,
-    other_spellings,
-)
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import attributes, exact_json
 from themis_server.storage.pages import Pair, paged
+from themis_server.storage.time_keys import is_time
 
 SELECTIVITY_MAX: Final = 0.1
 """Above this fraction of a collection a full scan is faster, especially with cached columns."""
@@ -67,10 +57,6 @@ _SELECTIVE_MATCHES_MAX: Final = 1000
 _SELECTION_BYTES_MAX: Final = 16 << 10
 UNROUTED: Final = "gave up the routed lookup for the local index of every shard"
 FULL_SCAN_OF_REST: Final = "fell back to a full scan for the remaining rows"
-_EQUAL_FIELDS: Final = -1
-"""Stands for the leading fields of an index, among those that were probed for mistyped values."""
-_TIME_ENCODINGS: Final = -2
-_TIME_SAMPLE_SIZE: Final = 4
 _NO_SELECTION: Final = nullcontext()
 
 
@@ -168,9 +154,7 @@ class IndexScanner:
         """
         if candidates == self._declined or self.is_over_budget():
             return None
-        if self.run.scatter is not None and any(
-            low or high or _counterparts(equal) for _, equal, low, high in candidates[0]
-        ):
+        if self.run.scatter is not None and any(low or high for _, _, low, high in candidates[0]):
             self.in_one_round(lambda other: other.scan(candidates))
         pages = self.pages(candidates)
         self._declined = candidates if pages is None else ()
@@ -242,8 +226,6 @@ class IndexScanner:
             found = self.run.store.routed_lookup(self.collection, lookup)
         if found is None and lookup.route.is_unique:  # that does not depend on the value
             self._route = None
-        if found is not None and found.pairs:  # the formats agree, so no other shard is asked
-            self._checked.add((self._index.number, _EQUAL_FIELDS))
         return found.pairs if found is not None and all(starmap(self.check_types, union)) else None
 
     def count_entries(self, equal: Sequence[Sequence[Any]], ranges: Sequence[Span]) -> int | None:
@@ -286,13 +268,10 @@ class IndexScanner:
                 return None
             doubtful += arrays
         low, high = lookups[0][2], lookups[-1][3]
-        for mismatch in mismatches(low, high) + midnight_mismatches(low, high):
+        for mismatch in mismatches(low, high):
             doubtful += mismatch.spans(index, equal) or ()
-        for others in _counterparts(equal):
-            doubtful += spans_of(index, others, None, None) or ()
-        if doubtful or self._time_window(low, high):
+        if doubtful:
             self.in_one_round(lambda other: other.count(lookups, scalar_fields))
-        self._check_time_encodings(index, equal, low, high)
         count_entries = partial(self.count_entries, equal)
         if (doubtful and count_entries(doubtful) != 0) or (count := count_entries(ranges)) is None:
             return None
@@ -304,8 +283,6 @@ class IndexScanner:
 
         Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
         """
-        self._check_equal_timestamps(index, equal)
-        self._check_time_encodings(index, equal, low, high)
         if self.run.seeks_mismatch and not self._seek_mismatch(index, equal, low, high):
             return False
         field = index.number, len(equal)
@@ -320,45 +297,16 @@ class IndexScanner:
         bounded, names = parse_field(index.fields[len(equal)]), index.attributes
         read = attributes.reader(names)
         for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
-            operands = field_value(bounded, dict(zip(names, read.row(stored), strict=True))), mismatch.bound
-            check_ordering(self.run, *(operands[::-1] if is_date(mismatch.bound) else operands))
+            found = field_value(bounded, dict(zip(names, read.row(stored), strict=True)))
+            check_ordering(self.run, found, mismatch.bound)
         return True
-
-    def _time_window(self, low: Bound | None, high: Bound | None) -> tuple[str, str] | None:
-        return with_any_offset(low and low.value, high and high.value) if (low or high) and not self._route else None
-
-    def _check_time_encodings(
-        self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None
-    ) -> None:
-        """Fail if the first times in or near a range have an offset, by which the range may leave them out.
-
-        No span tells such entries from others, so this is a sample. It is of the earliest, which were written first.
-        """
-        if (index.number, _TIME_ENCODINGS) in self._checked or (window := self._time_window(low, high)) is None:
-            return
-        self._checked.add((index.number, _TIME_ENCODINGS))
-        store, prefix = self.run.store, [values[:1] for values in equal]
-        while isinstance(store, TrackingStore):  # no result depends on it, so it must cause no conflict
-            store = store.base
-        if not (spans := [one for one in spans_of(index, prefix, *map(Bound, window)) or () if one != OVERFLOW_SPAN]):
-            return
-        fixed_bytes = sum([len(index.encode(values[0])) for values in prefix])
-        order = ScanOrder((fixed_bytes,) * len(spans), (False,), _TIME_SAMPLE_SIZE, Ties.SPLIT)
-        batches = store.ordered_index_scan(self.collection, [(index.number, spans)], order) or ()
-        field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)
-        for _, stored in islice(chain.from_iterable(filter(None, batches)), _TIME_SAMPLE_SIZE):
-            found = field_value(field, dict(zip(index.attributes, read.row(stored), strict=True)))
-            if low is not None:
-                check_time_order(self.run, *((low.value, found) if low.is_open else (found, low.value)))
-            if high is not None:
-                check_time_order(self.run, *((found, high.value) if high.is_open else (high.value, found)))
 
     def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:
         """Set `Run.mismatch`, if a write needs it, as a full scan would. Returns False if only such a scan can."""
         run = self.run
         if not run.seeks_mismatch or run.mismatch is not None:
             return True
-        numeric = [Bound(one.value, warns=True) for one in bounds if one and not other_lengths(one.value)]
+        numeric = [Bound(one.value, warns=True) for one in bounds if one and not is_time(one.value)]
         for mismatch in mismatches(*numeric):
             ranges = mismatch.spans(index, equal)
             if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
@@ -371,22 +319,6 @@ class IndexScanner:
                 compare_operands(run, field_value(field, document), mismatch.bound)
         return True
 
-    def _check_equal_timestamps(self, index: Index, equal: Sequence[Sequence[Any]]) -> None:
-        """Warn if a lookup misses entries only because their times are spelled differently."""
-        if (index.number, _EQUAL_FIELDS) in self._checked or not (counterparts := _counterparts(equal)):
-            return
-        self._checked.add((index.number, _EQUAL_FIELDS))
-        for others in counterparts:
-            ranges = [span for span in spans_of(index, others, None, None) or () if span is not OVERFLOW_SPAN]
-            if ranges and self._has_entries(index, others, ranges):
-                for values, found in zip(equal, others, strict=True):
-                    check_equality(self.run, values[0], found[0])
-
-    def _has_entries(self, index: Index, equal: Sequence[Sequence[Any]], ranges: list[Span]) -> bool:
-        if index == self._index:
-            return bool(self.count_entries(equal, ranges))
-        return bool(self.run.store.index_count(self.collection, index.number, ranges))
-
     def is_over_budget(self) -> bool:
         """Count a probe, and return whether building a hash table has become cheaper."""
         if self._probes_max is None:
@@ -397,18 +329,6 @@ class IndexScanner:
         if self._probes == self._probes_max + 1:
             self.run.report_change(f"gave up index {self._index.name} after {self._probes_max:,} lookups")
         return self._probes > self._probes_max
-
-
-def _counterparts(equal: Sequence[Sequence[Any]]) -> list[list[list[Any]]]:
-    """Return the leading values of a lookup once for each other spelling of their timestamps, if they have any."""
-    for values in equal:
-        if values and (count := len(other_spellings(values[0]))):
-            return [[_respelled(some, at) for some in equal] for at in range(count)] if all(equal) else []
-    return []
-
-
-def _respelled(values: Sequence[Any], at: int) -> list[Any]:
-    return [other for value in values for other in other_spellings(value)[at : at + 1]] or list(values)
 
 
 def spans_by_index(union: Sequence[Lookup]) -> dict[int, list[Span]] | None:

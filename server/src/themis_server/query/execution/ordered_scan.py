@@ -28,12 +28,14 @@ from themis_server.query.execution.index_scan import (
     is_scan_cheaper,
     spans_by_index,
 )
+from themis_server.query.execution.legacy_order import in_time_order
 from themis_server.query.execution.offset_seek import skip_offset
 from themis_server.query.execution.routed_scan import Batches, ordered_batches
 from themis_server.query.execution.tie_aggregates import TieAggregates
 from themis_server.query.planner.steps import Ordering
 from themis_server.query.values.arrays import key_of
 from themis_server.storage.pages import Pair, paged
+from themis_server.storage.time_keys import has_time
 
 _FIRST_BOUND: Final = 100
 _GROWTH: Final = 4
@@ -77,7 +79,7 @@ def scan_ordered(
     if scanner.is_over_budget():
         return None
     if any([lookup[0].is_legacy for lookups in members for lookup in lookups]):
-        if ordering.ties.skips:
+        if ordering.ties.skips or any([has_time(list(values)) for one in chain(*members) for values in one[1]]):
             return None
         ordering = _trusted(ordering)
     scan = _OrderedScan(scanner, demand.rows, ordering, members, alternatives)
@@ -212,6 +214,12 @@ class _OrderedScan(msgspec.Struct):
         return batches
 
     def _read(self, spans: dict[int, dict[Span, int]], examined_max: int | None) -> Batches:
+        batches, descending = self._read_entries(spans, examined_max), self._ordering.descending
+        if not descending or not any([lookup[0].is_legacy for lookup in self._lookups]):
+            return batches
+        return in_time_order(batches, self._lookups[0][0], self._ordering.fixed_fields[0], descends=descending[0])
+
+    def _read_entries(self, spans: dict[int, dict[Span, int]], examined_max: int | None) -> Batches:
         scanner, ordering, wanted = self._scanner, self._ordering, self._wanted - self._skipped
         ranges = {index: list(some) for index, some in spans.items()}
         fixed_bytes = tuple([size for some in spans.values() for size in some.values()])

@@ -21,6 +21,7 @@ from themis_server.query.values.canonical import (
     key_as_text,
     key_in,
 )
+from themis_server.query.values.times import usual_spellings
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.schema.keys import KeyField, key_of_values, key_spellings
 
@@ -126,4 +127,5 @@ def _key_texts(fetch: _Fetch, collection: Collection, uuids: Sequence[str]) -> d
 
 def row_keys(columns: Iterable[Sequence[Any]]) -> list[Any]:
     """Return the keys of the rows that have one of the given values in each column of their primary key."""
-    return distinct([canonical_key(key_of_values(values)) for values in product(*columns)])
+    spelled = [[one for value in column for one in usual_spellings(value)] for column in columns]
+    return distinct([canonical_key(key_of_values(values)) for values in product(*spelled)])

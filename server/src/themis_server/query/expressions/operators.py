@@ -16,8 +16,9 @@ from themis_server.query.values.casts import narrowed, to_number, to_string
 from themis_server.query.values.decimals import whole_number
 from themis_server.query.values.numbers import ARITHMETIC, calculate, finite
 from themis_server.query.values.order import equal
-from themis_server.query.values.timestamps import check_equality
+from themis_server.query.values.times import milliseconds_of
 from themis_server.storage.exact_json import DECIMALS
+from themis_server.storage.time_keys import is_time, time_key
 
 _NUMBERS: Final[Any] = NUMBERS
 """Typed as Any, because mypy would otherwise narrow each tested value to `object`."""
@@ -36,6 +37,8 @@ def _add(run: Run, left: Any, right: Any) -> Any:
 
 
 def _subtract(run: Run, left: Any, right: Any) -> Any:
+    """A time counts as its milliseconds since 1970."""
+    left, right = [milliseconds_of(one) if is_time(one) else one for one in (left, right)]
     return finite(run, calculate(ARITHMETIC.subtract, to_number(left), to_number(right)), "-")
 
 
@@ -112,13 +115,13 @@ def less(run: Run, left: Any, right: Any) -> bool:
 
 def less_equal(run: Run, left: Any, right: Any) -> bool:
     """`left <= right`."""
-    check_ordering(run, right, left)
+    check_ordering(run, left, right)
     return compare_operands(run, left, right) <= 0
 
 
 def greater(run: Run, left: Any, right: Any) -> bool:
     """`left > right`."""
-    check_ordering(run, right, left)
+    check_ordering(run, left, right)
     return compare_operands(run, left, right) > 0
 
 
@@ -139,8 +142,10 @@ def is_in(value: Any, array: Any) -> bool:
         return False
     if len(array) > _LINEAR_SEARCH_MAX and (members := _cached_set(array)) is not None:
         return value in members
-    # Python compares strings and numbers as AQL does, and much faster, except that True == 1 and False == 0.
-    if value.__class__ is str or (value.__class__ in (int, float) and value not in (0, 1)):
+    # Python compares as AQL does, and much faster, except for times and that True == 1 and False == 0.
+    if value.__class__ is str:
+        return value in array or (is_time(value) and time_key(value) in map(time_key, array))
+    if value.__class__ in (int, float) and value not in (0, 1):
         return value in array
     return any(equal(value, member) for member in array)
 
@@ -194,7 +199,7 @@ class ValueSet:
         self._keys = frozenset([key_of(member) for member in array])
 
     def __contains__(self, value: Any) -> bool:
-        return (value if value.__class__ is str else key_of(value)) in self._keys
+        return (time_key(value) if value.__class__ is str else key_of(value)) in self._keys
 
 
 class _CachedArray:
@@ -212,12 +217,6 @@ _recent_arrays: Final = OrderedDict[int, _CachedArray]()
 
 
 Comparison = Callable[[Any, Any], bool]
-
-
-def checked_equality(run: Run, holds: Comparison, left: Any, right: Any) -> bool:
-    """Apply `equal` or `unequal`, with the warning for timestamps."""
-    check_equality(run, left, right)
-    return holds(left, right)
 
 
 def quantified(quantifier: str, count: Any, left: Any, right: Any, holds: Comparison) -> bool:

@@ -6,7 +6,6 @@ Invariant: a condition has one meaning, in which arrays compare as a whole. Mong
     parser              builds it from JSON
     system_attributes   rewrites the operands for `_key`, `_id` and `_rev`
     elements            rewrites it to match the elements of arrays
-    instants            rewrites ranges of timestamps to follow time
     negated_ranges      restates it for the check of a write
     aql                 translates it to AQL
     matcher             evaluates it without a query

@@ -7,7 +7,6 @@ from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.filters.conditions import Condition, ElementMatch, Junction, PathMatch, position_of
-from themis_server.query.filters.instants import by_time
 from themis_server.schema.intervals import ALL_INTERVALS
 from themis_server.schema.sql_types import cast_operand
 
@@ -55,7 +54,6 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     def attribute(names: Sequence[str]) -> str:
         return f"{subject}.{params.bind(names)}" if names else subject
 
-    condition = by_time(condition)
     if isinstance(condition, Junction):
         operands = [_render(operand, subject, params) for operand in condition.operands]
         if condition.operator == "!":
@@ -69,8 +67,6 @@ def _render(condition: Condition, subject: str, params: BindParameters) -> str:
     names, sign, operand = condition
     if sign == "$type":
         return _TYPE_TESTS[operand].format(field=attribute(names))
-    if sign == "$outside":
-        return f"!IN_RANGE({attribute(names)}, {params.bind(operand[0])}, {params.bind(operand[1])}, true, true)"
     if sign == "$interval":  # NOEVAL keeps an index from answering in place of the comparisons
         return f"NOEVAL(IN_RANGE({attribute(names)}, {', '.join(map(params.bind, operand))}))"
     if sign == "$exists":

@@ -19,7 +19,6 @@ from themis_server.query.filters.conditions import (
     member_at,
     position_of,
 )
-from themis_server.query.filters.instants import by_time
 from themis_server.query.planner.lineage import (
     GIVEN,
     STORED,
@@ -34,7 +33,7 @@ from themis_server.query.values.canonical import Converter, converter
 from themis_server.query.values.letter_case import lower_case
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
-from themis_server.query.values.text_encodings import reject_misordered_time, reject_text_number
+from themis_server.query.values.text_encodings import reject_text_number
 from themis_server.schema.sql_types import cast_operand
 
 _REGEX_SECONDS_MAX: Final = 1.0
@@ -68,7 +67,6 @@ class Matcher:
         return self._compile(Junction("&&", conditions), subject)
 
     def _compile(self, condition: Condition, subject: Lineage) -> _Test:
-        condition = by_time(condition)
         if isinstance(condition, Junction):
             tests = [self._compile(operand, subject) for operand in condition.operands]
             combine, negates = any if condition.operator == "||" else all, condition.operator == "!"
@@ -171,8 +169,6 @@ def _comparison_test(condition: Comparison) -> _Test:
             found = member_at(document, names)
             if found.__class__ is str and required == "number":
                 reject_text_number(found, value)
-            elif found.__class__ is str and required == "string":
-                reject_misordered_time(*((found, value) if sign in ("<", ">=") else (value, found)))
             return TYPES[found.__class__] == required and holds(compare(found, value), 0)
 
         return is_in_range
@@ -192,8 +188,6 @@ def _passes(found: Any, test: str, operand: Any) -> bool:
             return bool(TYPES[found.__class__] == operand)
         case "$has" | "$all" | "$contains", list():
             return sort_key(operand) in map(sort_key, found)
-        case "$outside", _:
-            return compare(found, operand[0]) < 0 or compare(found, operand[1]) > 0
         case "$size", list():
             return bool(len(found) == operand)
         case "$contains", str():

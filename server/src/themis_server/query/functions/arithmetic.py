@@ -6,16 +6,18 @@ Arguments are cast to numbers: null and false are 0, true is 1, and a string is 
 from __future__ import annotations
 
 import math
+from decimal import ROUND_FLOOR, Decimal
 from typing import Any, Final
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import warn_invalid
+from themis_server.query.functions.arguments import to_integer, warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import check_size, span, span_size
 from themis_server.query.values.casts import to_number
-from themis_server.query.values.decimals import whole_number
-from themis_server.query.values.numbers import ARITHMETIC, calculate, finite
+from themis_server.query.values.decimals import PLACES_MAX, whole_number
+from themis_server.query.values.numbers import ARITHMETIC, calculate, finite, number_of
+from themis_server.storage.exact_json import decimal_of
 
 _NO_FRACTION_FROM: Final = 2.0**53
 """From here on floats have no fraction."""
@@ -41,10 +43,20 @@ def floor(_run: Run, value: Any) -> Any:
     return number if _is_large_integer(number) else whole_number(math.floor(number))
 
 
-@function("ROUND", examples={"ROUND(2.5)": "3", "ROUND(-2.5)": "-2"})
-def round_(_run: Run, value: Any) -> Any:
-    """Round a number to the nearest integer; halves round up."""
+@function(
+    "ROUND", examples={"ROUND(2.5)": "3", "ROUND(-2.5)": "-2", "ROUND(1.005, 2)": "1.01", "ROUND(1250, -2)": "1300"}
+)
+def round_(run: Run, value: Any, digits: Any = 0) -> Any:
+    """Round a number to an integer, or to some digits after the point; negative digits count before it.
+
+    Halves round up, also those of negative numbers; DECIMAL_ROUND rounds them away from zero.
+    """
     number = to_number(value)
+    if digits and (places := max(min(to_integer(digits), PLACES_MAX), -PLACES_MAX)):
+        if int((exact := decimal_of(number)).as_tuple().exponent) >= -places:
+            return number
+        whole = ARITHMETIC.add(ARITHMETIC.scaleb(exact, places), Decimal("0.5")).to_integral_value(ROUND_FLOOR)
+        return finite(run, number_of(ARITHMETIC.scaleb(whole, -places)), "ROUND")
     if not -_NO_FRACTION_FROM < number < _NO_FRACTION_FROM:
         return number
     below = math.floor(number)

@@ -43,8 +43,8 @@ def first_document(run: Run, value: Any, *values: Any) -> Any:
 def in_range(run: Run, value: Any, low: Any, high: Any, includes_low: Any, includes_high: Any) -> Any:
     """Return whether a value of any type lies between `low` and `high`; each bound can be inclusive."""
     if value.__class__ is str or low.__class__ is str or high.__class__ is str:
-        check_ordering(run, *((value, low) if includes_low else (low, value)))
-        check_ordering(run, *((high, value) if includes_high else (value, high)))
+        check_ordering(run, value, low)
+        check_ordering(run, value, high)
     above, below = compare_operands(run, value, low), compare_operands(run, value, high)
     return (above > 0 or (above == 0 and to_bool(includes_low))) and (
         below < 0 or (below == 0 and to_bool(includes_high))

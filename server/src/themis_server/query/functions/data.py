@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from itertools import starmap
-from typing import Any
+from itertools import islice, product, starmap
+from typing import Any, Final
 
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.query.documents.decoding import DocumentReader
@@ -16,9 +16,12 @@ from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.query.values.canonical import canonical_key
+from themis_server.query.values.times import usual_spellings
 from themis_server.schema.keys import key_of_text, key_of_values
 
 _Location = tuple[Collection, bytes]
+_SPELLINGS_MAX: Final = 256
+"""Of one row. Its first attributes vary last."""
 
 
 @function("DOCUMENT", pure=False, collections=(0,), examples={'DOCUMENT("users/nobody")': "null"})
@@ -113,6 +116,15 @@ def row_key(run: Run, *values: Any) -> Any:
     if len(values) == 1 and values[0].__class__ is list:
         return [key for value in values[0] if (key := _row_key([value])) is not None]
     return _row_key(values)
+
+
+@function("ROW_KEYS", examples={'ROW_KEYS("TEA-1")': '"TEA-1"', 'LENGTH(ROW_KEYS("2026-03-01"))': "5"})
+def row_keys(run: Run, *values: Any) -> Any:
+    """Like ROW_KEY, but for times an array with the keys of their usual spellings. Filters imply it."""
+    rows = zip(values[0]) if len(values) == 1 and values[0].__class__ is list else [values]
+    spelled = [one for row in rows for one in islice(product(*map(usual_spellings, row)), _SPELLINGS_MAX)]
+    keys = [key for row in spelled if (key := _row_key(row)) is not None]
+    return keys[0] if len(keys) == 1 else keys
 
 
 def _row_key(values: Sequence[Any]) -> str | None:

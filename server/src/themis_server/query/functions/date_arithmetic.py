@@ -1,7 +1,7 @@
 """Date arithmetic.
 
-Units are years, months, weeks, days, hours, minutes, seconds and milliseconds, in plural or singular, or the letters y,
-m, w, d, h, i, s and f.
+Units are years, quarters, months, weeks, days, hours, minutes, seconds and milliseconds, in plural or singular, or the
+letters y, q, m, w, d, h, i, s and f.
 """
 
 from __future__ import annotations
@@ -30,11 +30,8 @@ from themis_server.query.values.calendar import (
 )
 from themis_server.query.values.casts import to_bool
 
-_YEAR: Final = 31_556_952_000
-"""365.2425 days, the mean of 400 years."""
+_MONTHS: Final = {"year": 12, "quarter": 3, "month": 1}
 _LENGTHS: Final = {
-    "year": _YEAR,
-    "month": _YEAR // 12,
     "week": 7 * DAY,
     "day": DAY,
     "hour": HOUR,
@@ -42,9 +39,11 @@ _LENGTHS: Final = {
     "second": SECOND,
     "millisecond": 1,
 }
+_ALL_UNITS: Final = (*_MONTHS, *_LENGTHS)
 _UNITS: Final = {
-    name: unit for letter, unit in zip("ymwdhisf", _LENGTHS, strict=True) for name in (letter, unit, f"{unit}s")
+    name: unit for letter, unit in zip("yqmwdhisf", _ALL_UNITS, strict=True) for name in (letter, unit, f"{unit}s")
 }
+_FIRST_MONDAY: Final = 4 * DAY
 _FIELDS: Final = ("year", "month", "day", "hour", "minute", "second", "millisecond")
 _DURATION: Final = re.compile(
     r"P(?=.)(?:(\d{1,9})Y)?(?:(\d{1,9})M)?(?:(\d{1,9})W)?(?:(\d{1,9})D)?"
@@ -53,7 +52,7 @@ _DURATION: Final = re.compile(
 )
 
 
-def _unit(run: Run, function: str, unit: Any, units: Any = _LENGTHS) -> Any:
+def _unit(run: Run, function: str, unit: Any, units: Any = _ALL_UNITS) -> Any:
     """Return the canonical name of a unit; warns and returns None if it is not in `units`."""
     name = _UNITS.get(unit.lower()) if unit.__class__ is str else None
     return name if name in units else warn_invalid(run, function, f"the unit must be one of {', '.join(units)}")
@@ -71,7 +70,8 @@ def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any =
     """Add a number of units, or an ISO 8601 duration such as `"P1Y2M3W4DT5H6M7.8S"`, to a date.
 
     Years to days follow the calendar of the time zone, where a day may have 23 hours. A day beyond the end of a month
-    carries into the next. With a duration, omit the unit and pass the time zone third.
+    carries into the next, so a month after 31 January 2026 is 3 March; a fraction of a month is dropped. With a
+    duration, omit the unit and pass the time zone third.
     """
     return _shift(run, "DATE_ADD", date, amount, unit, timezone, 1)
 
@@ -84,7 +84,10 @@ def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any =
     },
 )
 def date_subtract(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any = None) -> Any:
-    """Subtract a number of units or a duration from a date, by the rules of DATE_ADD."""
+    """Subtract a number of units or a duration from a date, by the rules of DATE_ADD.
+
+    So a month before 31 March 2026 is 3 March. For the previous month, subtract from `DATE_TRUNC(date, "month")`.
+    """
     return _shift(run, "DATE_SUBTRACT", date, amount, unit, timezone, -1)
 
 
@@ -126,8 +129,8 @@ def _shift(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone:
 
 def _amount(amount: float, unit: str) -> tuple[int, int, int]:
     """Return an amount as months, days and milliseconds."""
-    if unit == "year" or unit == "month":
-        return int(amount * 12 if unit == "year" else amount), 0, 0
+    if unit in _MONTHS:
+        return int(amount * _MONTHS[unit]), 0, 0
     if unit == "week" or unit == "day":
         days = amount * 7 if unit == "week" else amount
         return 0, int(days), int((days - int(days)) * DAY)
@@ -148,6 +151,7 @@ def _duration(text: str) -> tuple[int, int, int] | None:
     "DATE_DIFF",
     examples={
         'DATE_DIFF("2023-12-01", "2024-04-01", "days")': "122",
+        'DATE_DIFF("2026-02-01", "2026-03-01", "months")': "1",
         'DATE_DIFF("2024-01-01T12:00:00Z", "2024-01-01", "days", true)': "-0.5",
         'DATE_DIFF("2023-03-25T23:00:00Z", "2023-03-26T23:00:00Z", "hours", "Europe/Berlin")': "25",
     },
@@ -163,8 +167,9 @@ def date_diff(
 ) -> Any:
     """Return `date2` minus `date1` in a unit, truncated unless `as_float` is true.
 
-    A year is 365.2425 days and a month a twelfth of that. With time zones, wall-clock times are compared; the second
-    zone defaults to the first. `as_float` may be omitted before them.
+    Months, quarters and years follow the calendar: one is complete on the same day of the month at the same time, or
+    at the start of the next month if there is no such day. A fraction is a share of the one that has begun. With time
+    zones, wall-clock times are compared; the second zone defaults to the first. `as_float` may be omitted before them.
     """
     if as_float.__class__ is str:
         as_float, timezone1, timezone2 = False, as_float, timezone1
@@ -179,8 +184,24 @@ def date_diff(
     )
     if end is None:
         return None
-    units = (end - start) / _LENGTHS[name]
-    return units if to_bool(as_float) else math.trunc(units)
+    if name not in _MONTHS:
+        units = (end - start) / _LENGTHS[name]
+        return units if to_bool(as_float) else math.trunc(units)
+    whole, fraction = _periods(min(start, end), max(start, end), _MONTHS[name])
+    return (whole + fraction if to_bool(as_float) else whole) * (-1 if end < start else 1)
+
+
+def _periods(start: int, end: int, months: int) -> tuple[int, float]:
+    """Return how many whole periods of some months lie between two times, and the share of the next."""
+    first, last = fields_of(start), fields_of(end)
+
+    def after(periods: int) -> int:
+        month = first.month + periods * months
+        return min(timestamp_of(first.year, month, *first[2:]), timestamp_of(first.year, month + 1))
+
+    whole = (12 * (last.year - first.year) + last.month - first.month) // months
+    whole -= after(whole) > end
+    return whole, (end - after(whole)) / (after(whole + 1) - after(whole))
 
 
 @function(
@@ -223,20 +244,27 @@ def date_compare(
     "DATE_TRUNC",
     examples={
         'DATE_TRUNC("2017-02-03T04:05:06Z", "month")': '"2017-02-01T00:00:00.000Z"',
+        'DATE_TRUNC("2017-02-03", "week")': '"2017-01-30T00:00:00.000Z"',
         'DATE_TRUNC("2023-03-25T23:00:00Z", "day", "Europe/Berlin")': '"2023-03-25T23:00:00.000Z"',
     },
 )
 def date_trunc(run: Run, date: Any, unit: Any, timezone: Any = None) -> Any:
-    """Truncate a date to the start of its year, month, day, hour, minute or second."""
-    name = _unit(run, "DATE_TRUNC", unit, _FIELDS)
+    """Truncate a date to the start of its year, quarter, month, week, day, hour, minute or second.
+
+    A week starts on Monday. With a time zone, the result is the instant at which that local period starts.
+    """
+    name = _unit(run, "DATE_TRUNC", unit)
     if name is None:
         return None
-    if name == "year" or name == "month":
+    if name in _MONTHS or name == "week":
         local = local_timestamp(run, "DATE_TRUNC", date, timezone)
         if local is None:
             return None
-        year, month = fields_of(local)[:2]
-        begin = timestamp_of(year, month if name == "month" else 1)
+        if name == "week":
+            begin = local - (local - _FIRST_MONDAY) % _LENGTHS[name]
+        else:
+            year, month = fields_of(local)[:2]
+            begin = timestamp_of(year, month - (month - 1) % _MONTHS[name])
         return _format_local(run, "DATE_TRUNC", begin, timezone)
     return _round_down(run, "DATE_TRUNC", date, _LENGTHS[name], timezone)
 
@@ -246,7 +274,7 @@ def date_trunc(run: Run, date: Any, unit: Any, timezone: Any = None) -> Any:
     examples={'DATE_ROUND("2000-04-10T11:39:29Z", 15, "minutes")': '"2000-04-10T11:30:00.000Z"'},
 )
 def date_round(run: Run, date: Any, amount: Any, unit: Any, timezone: Any = None) -> Any:
-    """Round a date down to a multiple of some days, hours or smaller units."""
+    """Round a date down to a multiple of some days, hours or smaller units, counted from 1970."""
     name = _unit(run, "DATE_ROUND", unit, _FIELDS[2:])
     if name is None:
         return None

@@ -1,7 +1,9 @@
 """Dates.
 
 A date is an ISO 8601 string such as `"2014-05-07T14:19:09.522Z"` (the year alone suffices) or a number of milliseconds
-since 1970. A time without an offset is in UTC. Time zones have IANA names: `"Europe/Berlin"`.
+since 1970. A time without an offset is in UTC. Time zones have IANA names: `"Europe/Berlin"`. The functions drop the
+digits beyond milliseconds, and a day beyond the end of its month carries into the next. A comparison with a date that
+they return [compares times](../develop/data-types.md#datetimes), whether the other operand is a string or a number.
 """
 
 from __future__ import annotations
@@ -33,6 +35,9 @@ from themis_server.query.values.calendar import (
 )
 from themis_server.query.values.casts import to_bool
 from themis_server.query.values.dateformat import format_date
+from themis_server.query.values.text_encodings import reject_text_timestamp
+from themis_server.query.values.times import UNITS, milliseconds_of, time_of
+from themis_server.storage.time_keys import is_time
 
 _YEAR_MAX: Final = 9999
 _EXCERPT_MAX: Final = 40
@@ -126,7 +131,7 @@ def date_iso8601(
     second: Any = None,
     millisecond: Any = None,
 ) -> Any:
-    """Return a date as an ISO 8601 string in UTC with milliseconds, so that strings sort chronologically.
+    """Return a date as an ISO 8601 string in UTC with milliseconds.
 
     Accepts a date or its components; a component that overflows carries into the next larger one.
     """
@@ -151,6 +156,34 @@ def _timestamp_from(run: Run, function: str, date_or_year: Any, parts: tuple[Any
         )
     moment = timestamp_of(year, *others)
     return moment if TIMESTAMP_MIN <= moment <= TIMESTAMP_MAX else warn_out_of_range(run, function)
+
+
+@function(
+    "TO_TIME",
+    examples={"TO_TIME(0.5)": '"1970-01-01T00:00:00.0005Z"', 'TO_TIME(60, "s")': '"1970-01-01T00:01:00.000Z"'},
+)
+def to_time(run: Run, value: Any, unit: Any = "ms") -> Any:
+    """Convert a number of `"ms"`, `"s"`, `"us"` or `"ns"` since 1970 to a time with all its digits.
+
+    An array is converted element by element. Other values stay as they are, but a number in a string fails the query.
+    A comparison with a date function or with the time of a point implies it.
+    """
+    if (kind := value.__class__) is str:
+        if value.isdigit() and run.checks_encodings:
+            reject_text_timestamp(value)
+        return value
+    if kind is list:
+        return [one if one.__class__ is list else to_time(run, one, unit) for one in value]
+    if unit.__class__ is not str or unit not in UNITS:
+        return warn_invalid(run, "TO_TIME", f"the unit must be one of {', '.join(UNITS)}")
+    return time_of(value, unit) if kind is int or kind is float else value
+
+
+@function("TIME_SPELLINGS", examples={'TIME_SPELLINGS(["1970-01-02"])': '["1970-01-02", 86400000]'})
+def time_spellings(run: Run, times: Any) -> list[Any]:
+    """Return the values of an array, and its times also as milliseconds: what an index is asked for."""
+    values = times if times.__class__ is list else []
+    return [*values, *[milliseconds_of(one) for one in values if is_time(one)]]
 
 
 @function("IS_DATESTRING", examples={'IS_DATESTRING("2015-10")': "true", 'IS_DATESTRING("10/2015")': "false"})

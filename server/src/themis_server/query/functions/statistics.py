@@ -21,6 +21,7 @@ from themis_server.query.values.numbers import ARITHMETIC, exact_sum, finite, nu
 from themis_server.query.values.order import sort_key
 from themis_server.query.values.percentiles import MEDIAN, Percentile
 from themis_server.storage.exact_json import decimal_of
+from themis_server.storage.time_keys import time_key
 
 
 @function("MIN", examples={"MIN([5, 9, null, -2])": "-2", "MIN([])": "null"})
@@ -30,7 +31,7 @@ def min_(run: Run, array: Any) -> Any:
         return warn_not_array(run, "MIN", array)
     kinds = set(map(type, array))
     if kinds and (kinds <= NUMBERS or kinds <= TEXTS):
-        return min(array)
+        return min(array, key=time_key if str in kinds else None)
     return min([element for element in array if element is not None], key=sort_key, default=None)
 
 
@@ -41,7 +42,7 @@ def max_(run: Run, array: Any) -> Any:
         return warn_not_array(run, "MAX", array)
     kinds = set(map(type, array))
     if kinds and (kinds <= NUMBERS or kinds <= TEXTS):
-        return max(array)
+        return max(array, key=time_key if str in kinds else None)
     return max(array, key=sort_key, default=None)
 
 

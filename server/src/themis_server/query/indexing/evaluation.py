@@ -13,6 +13,7 @@ from themis_server.query.expressions.access import attribute, member
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.indexing import legacy
 from themis_server.query.indexing.expressions import parse_expression
+from themis_server.query.planner.time_casts import with_all_time_casts
 from themis_server.query.run import Run
 from themis_server.query.tree import Array, Attribute, Binary, Call, Index, Literal, Name, Node, Ternary, Unary
 from themis_server.query.values.arrays import index_of
@@ -67,7 +68,8 @@ _BINARY: Final[dict[str, Callable[..., Any]]] = {
 @lru_cache(4096)
 def evaluator_of(text: str, is_legacy: bool = False) -> Evaluator:
     """Compile an expression of an index. A committed write cannot fail, so where a query would, the value is null."""
-    evaluate = compile_tree(parse_expression(text), is_legacy)
+    tree = parse_expression(text)
+    evaluate = compile_tree(tree if is_legacy else with_all_time_casts(tree)[0], is_legacy)
 
     def value_or_null(document: Mapping[str, Any]) -> Any:
         try:

@@ -14,15 +14,25 @@ from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.expressions import operators
+from themis_server.query.functions import control, date_arithmetic
 from themis_server.query.indexing.expressions import parse_expression
 from themis_server.query.run import Run
 from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Node, Unary
-from themis_server.query.values.casts import narrowed, to_number, to_string
+from themis_server.query.values.arrays import index_of
+from themis_server.query.values.casts import narrowed, to_bool, to_number, to_string
 from themis_server.query.values.numbers import finite
+from themis_server.query.values.order import compare, sort_key
 from themis_server.query.walk import children, nodes
 from themis_server.storage import exact_json
+from themis_server.storage.time_keys import key_bounds
 
 _NO_FRACTION_FROM: Final = 2.0**53
+_YEAR_MS: Final = 31_556_952_000
+_MEAN_LENGTHS: Final = dict.fromkeys(("y", "year", "years"), _YEAR_MS) | dict.fromkeys(
+    ("m", "month", "months"), _YEAR_MS // 12
+)
+_QUARTERS: Final = ("q", "quarter", "quarters")
+_WEEKS: Final = ("w", "week", "weeks")
 
 
 def as_doubles(value: Any) -> Any:
@@ -68,21 +78,69 @@ def _sum(run: Run, array: Any) -> Any:
         return None
 
 
+def _as_text(value: Any) -> Any:
+    """Return a value whose strings are in the same order, but are no times."""
+    if value.__class__ is list:
+        return list(map(_as_text, value))
+    if value.__class__ is dict:
+        return {name: _as_text(member) for name, member in value.items()}
+    return f" {value}" if value.__class__ is str else value
+
+
+def _compare(holds: Callable[[int, int], bool], _run: Run, left: Any, right: Any) -> bool:
+    return holds(compare(_as_text(left), _as_text(right)), 0)
+
+
+def _is_in(_run: Run, value: Any, array: Any) -> bool:
+    return array.__class__ is list and index_of(_as_text(array), _as_text(value)) >= 0
+
+
+def _extreme(choose: Callable[..., Any], _run: Run, array: Any) -> Any:
+    values = [one for one in array if one is not None] if array.__class__ is list else []
+    return choose(values, key=lambda one: sort_key(_as_text(one)), default=None)
+
+
+def _date_diff(run: Run, date1: Any, date2: Any, unit: Any, as_float: Any = False) -> Any:
+    if (name := to_string(unit).lower()) not in _MEAN_LENGTHS:
+        return None if name in _QUARTERS else date_arithmetic.date_diff(run, date1, date2, unit, as_float)
+    if (milliseconds := date_arithmetic.date_diff(run, date1, date2, "f", as_float)) is None:
+        return None
+    units = milliseconds / _MEAN_LENGTHS[name]
+    return units if as_float.__class__ is not str and to_bool(as_float) else math.trunc(units)
+
+
+def _date_trunc(run: Run, date: Any, unit: Any) -> Any:
+    return None if to_string(unit).lower() in _WEEKS + _QUARTERS else date_arithmetic.date_trunc(run, date, unit)
+
+
 OPERATORS: Final[dict[str, Callable[..., Any]]] = {
     "+": partial(_calculate, operator.add),
     "-": partial(_calculate, operator.sub),
     "*": partial(_calculate, operator.mul),
     "%": _modulo,
+    "<": partial(_compare, operator.lt),
+    "<=": partial(_compare, operator.le),
+    ">": partial(_compare, operator.gt),
+    ">=": partial(_compare, operator.ge),
+    "==": partial(_compare, operator.eq),
+    "!=": partial(_compare, operator.ne),
+    "IN": _is_in,
+    "NOT IN": lambda *arguments: not _is_in(*arguments),
 }
 """The binary ones."""
 FUNCTIONS: Final[dict[str, Callable[..., Any]]] = {
     "CEIL": partial(_to_integer, math.ceil),
+    "DATE_DIFF": _date_diff,
+    "DATE_TRUNC": _date_trunc,
     "FLOOR": partial(_to_integer, math.floor),
+    "IN_RANGE": lambda run, *arguments: control.in_range(run, *map(_as_text, arguments[:3]), *arguments[3:]),
+    "MAX": partial(_extreme, max),
+    "MIN": partial(_extreme, min),
     "ROUND": partial(_to_integer, _half_up),
     "SUM": _sum,
 }
 _COMPARISONS: Final = frozenset({*MIRRORED, "IN", "NOT IN"})
-_SEE_DIGITS: Final = frozenset({"ABS", "IN_RANGE", "MAX", "MIN", "TO_NUMBER", "TO_STRING"})
+_SEE_DIGITS: Final = frozenset({"ABS", "TO_NUMBER", "TO_STRING"})
 """The other functions that are meant for numbers, and give another result for a `LongDecimal`."""
 
 
@@ -104,12 +162,34 @@ def readable(indexes: Iterable[Index]) -> list[Index]:
 @lru_cache(1024)
 def is_outdated(index: Index) -> bool:
     """Whether an index may have entries that differ from what a query computes."""
-    texts = filter(None, [index.where, *[parse_field(field).expression for field in index.fields]])
-    return index.is_legacy and any([_has_changed(node) for text in texts for node in nodes(parse_expression(text))])
+    return index.is_legacy and any(map(_has_changed, _nodes_of(index.fields, index.where)))
+
+
+def needs_new_format(fields: Iterable[str], where: str) -> bool:
+    """Whether an index has a call that release 0.7 cannot evaluate."""
+    return any(map(_is_new, _nodes_of(fields, where)))
+
+
+def _nodes_of(fields: Iterable[str], where: str) -> list[Node]:
+    texts = filter(None, [where, *[parse_field(field).expression for field in fields]])
+    return [node for text in texts for node in nodes(parse_expression(text))]
+
+
+def _is_new(node: Node) -> bool:
+    match node:
+        case Call("DATE_TRUNC", (_, Literal(unit))):
+            return to_string(unit).lower() in _WEEKS + _QUARTERS
+        case Call("DATE_DIFF", (_, _, Literal(unit), *_)):
+            return to_string(unit).lower() in _QUARTERS
+    return isinstance(node, Call) and node.name == "ROUND" and len(node.arguments) > 1
 
 
 def _has_changed(node: Node) -> bool:
     match node:
+        case Call("DATE_DIFF", (_, _, Literal(unit), *_)):
+            return to_string(unit).lower() in (*_MEAN_LENGTHS, *_QUARTERS)
+        case Call("DATE_TRUNC"):
+            return _is_new(node)
         case Call(name):
             return name in FUNCTIONS or name in _SEE_DIGITS
         case Binary(symbol) if symbol in _COMPARISONS:
@@ -125,4 +205,6 @@ def _is_unaffected(operand: Node) -> bool:
     """Whether comparisons with an operand have the same results as ever."""
     if isinstance(operand, Array):
         return all(map(_is_unaffected, operand.items))
-    return isinstance(operand, Literal) and operand.value.__class__ not in (int, float)
+    if not isinstance(operand, Literal) or (value := operand.value).__class__ in (int, float):
+        return False
+    return not isinstance(value, str) or key_bounds(value) == (value, value)

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 from themis_server.indexes.fulltext.analyzers import IDENTITY
 from themis_server.indexes.secondary.entries import Field
 from themis_server.query.comparisons.arithmetic_bounds import OPERATIONS_MAX
-from themis_server.query.comparisons.intervals import INTERVALS_MAX
+from themis_server.query.comparisons.intervals import BY_TIME, INTERVALS_MAX
 from themis_server.query.optimizer.index_fields import array_field_of, attribute_path, field_of
 from themis_server.query.optimizer.predicates import (
     NULL,
@@ -278,13 +278,18 @@ class PredicateAnalyzer:
                 return self._any([self._precondition(call("IS_ARRAY", value)), self._compare(text, "PREFIX", value)])
             case Call("TO_STRING", (text,)) if operator in _PATTERNS:
                 return self._compare(text, operator, value)
+            case Call("TO_TIME", (time,)) if operator in ("==", "IN"):
+                times = Array((value,)) if operator == "==" else Expansion(value)
+                return self._compare(time, "IN", call("TIME_SPELLINGS", times))
+            case Call("TO_TIME", (time,)) if operator in ("<", "<=", ">", ">=") and self._field(time):
+                return self._compare(time, f"{operator} {BY_TIME}", value)
             case Call("CANONICAL") if operator in ("==", "IN"):
                 return self._compare_reference(subject, value, is_list=operator == "IN")
             case Call("TO_KEY", (referring,)) if operator == "==":
                 return self._compare(referring, "IN", call("KEY_SPELLINGS", value))
             case Call("TO_KEY", (referring,)) if operator == "IN":
-                spellings = Expansion(value, returns=call("KEY_SPELLINGS", Current()))
-                return self._lossy(self._compare(referring, "IN", call("FLATTEN", spellings)))
+                keys = Expansion(value, returns=call("KEY_SPELLINGS", Current()))
+                return self._lossy(self._compare(referring, "IN", call("FLATTEN", keys)))
             case Call() if operator == "==":
                 return self._lossy(self._call_equals(subject, value))
         return self._unknown()

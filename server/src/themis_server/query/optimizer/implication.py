@@ -105,6 +105,11 @@ class _Translator:
                         for one, test in tests
                     ]
                 )
+            case Call("TO_TIME", (time,)):  # only null stays null
+                is_null = (
+                    _FALSE if operator == "<=" and not holds else self.formula(binary(NULL, operator, value), holds)
+                )
+                return _any(self.formula(binary(time, "==", NULL), False), is_null)
             case Call("NOT_NULL", (Attribute() as first, default)):
                 cases = binary(first, operator, value), binary(default, operator, value)
                 return self._consequence(Ternary(binary(first, "!=", NULL), *cases), holds)

@@ -37,7 +37,7 @@ from themis_server.query.planner.steps import (
     Scan,
     Spellings,
 )
-from themis_server.query.tree import Attribute, Call, Current, Expansion, Literal, Node
+from themis_server.query.tree import Array, Attribute, Call, Current, Expansion, Literal, Node
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -288,11 +288,10 @@ def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
 
 
 def _is_one_key(values: Node) -> bool:
-    return (
-        not values.is_list
-        if isinstance(values, Spellings)
-        else isinstance(values, DerivedValues) or (isinstance(values, Call) and values.name == "KEY_SPELLINGS")
-    )
+    match values:
+        case Spellings(is_list=False) | DerivedValues() | Call("KEY_SPELLINGS") | Call("TIME_SPELLINGS", (Array(),)):
+            return True
+    return False
 
 
 def union_route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:

@@ -23,7 +23,7 @@ from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.conversions import converted
 from themis_server.query.planner.steps import RowKeys, Scan, Spellings
-from themis_server.query.tree import Array, Current, Expansion, Literal, Node, Spread, Ternary
+from themis_server.query.tree import Array, Call, Current, Expansion, Literal, Node, Spread, Ternary
 from themis_server.query.values.canonical import Conversion
 
 
@@ -105,7 +105,10 @@ def _row_key(scan: Scan, terms: Conjunction, row: Sequence[Field]) -> Term | Non
         return Term(
             KEY, "IN", RowKeys(tuple([one if isinstance(one, Spellings) else Array((one,)) for one in columns]))
         )
-    return Term(KEY, known[row[0]].operator, call("ROW_KEY", *columns))
+    spelled_once = {one.path[0] for one in scan.collection.key_fields if one.is_integer}
+    if spelled_once.union(dict(scan.collection.sql_types)).issuperset(scan.collection.row_key):
+        return Term(KEY, known[row[0]].operator, call("ROW_KEY", *columns))
+    return Term(KEY, known[row[0]].operator, call("ROW_KEYS", *columns))
 
 
 def _spells_one_key(node: Node) -> bool:
@@ -116,7 +119,13 @@ def keys_of(terms: Sequence[Term]) -> Node:
     """Return the key, or the array of keys, that any of some equalities admits."""
     if len(distinct := dict.fromkeys(terms)) == 1:
         return terms[0].value
-    return Array(tuple([term.value if term.operator == "==" else Spread(Expansion(term.value)) for term in distinct]))
+    return Array(tuple(map(_members, distinct)))
+
+
+def _members(term: Term) -> Node:
+    if isinstance(term.value, Call) and term.value.name == "ROW_KEYS":
+        return Spread(call("TO_ARRAY", term.value))
+    return term.value if term.operator == "==" else Spread(Expansion(term.value))
 
 
 def key_term(term: Term, collection: str) -> Term | None:

@@ -15,6 +15,7 @@ lineage           where values come from, and which comparisons convert them
 function_lineage  the lineage of function results
 conversions       the calls that convert references
 implicit_casts    casts what is compared with an attribute that has an SQL type
+time_casts        casts what is compared with a date function or the time of a point
 null_distances    sorts null distances last
 analysis          properties of steps and expressions: variables, purity
 effects           what has effects or can fail, which restricts the optimizer

@@ -146,8 +146,8 @@ def _is_scalar(key: Node) -> bool:
     match key:
         case Parameter(kind=kind):
             return kind != "list"
-        case Call(name="ROW_KEY", arguments=(only,)) | Call("CANONICAL", (only, _)):
+        case Call(name="ROW_KEY" | "ROW_KEYS", arguments=(only,)) | Call("CANONICAL", (only, _)):
             return _is_scalar(only)
         case Call(name=name):
-            return name in ("ROW_KEY", "CONCAT", "TO_STRING", "SUBSTRING", "LOWER", "UPPER")
+            return name in ("ROW_KEY", "ROW_KEYS", "CONCAT", "TO_STRING", "SUBSTRING", "LOWER", "UPPER")
     return isinstance(key, Literal) and not isinstance(key.value, list)

@@ -110,7 +110,9 @@ def _raises(node: Node) -> bool:
 
 def _warns(node: Node) -> bool:
     if isinstance(node, Call):
-        return not (node.name == "ROW_KEY" or split_conversion(node)[1] or is_infallible(Call(node.name, ())))
+        return not (
+            node.name in ("ROW_KEY", "ROW_KEYS") or split_conversion(node)[1] or is_infallible(Call(node.name, ()))
+        )
     if isinstance(node, Binary | Quantified):
         return node.operator in _WARNING_OPERATORS
     return isinstance(node, Spread | GraphSearch)

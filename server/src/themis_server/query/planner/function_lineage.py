@@ -17,6 +17,7 @@ from themis_server.query.planner.lineage import (
     select,
     union,
 )
+from themis_server.query.planner.time_casts import of_function
 from themis_server.query.tree import Array, Literal, Member, Node, Object
 from themis_server.query.values.canonical import EACH
 
@@ -76,7 +77,7 @@ def result_lineage(name: str, arguments: Sequence[Node], inputs: Sequence[Lineag
             return nested(_PARSED_KEY, "key") | computed(inputs)
         case "CONCAT" | "CONCAT_SEPARATOR", _ if any(map(is_foreign_key, inputs)):
             return GIVEN  # an ID that is built from it has as many spellings
-    return computed(inputs)
+    return of_function(name, inputs)
 
 
 def as_elements(lineage: Lineage) -> Lineage:

@@ -15,6 +15,7 @@ from themis_server.query.planner.analysis import used_variables
 from themis_server.query.planner.lineage import Lineage, Origin, Source, select
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter
+from themis_server.query.planner.time_casts import with_time_casts
 from themis_server.query.tree import Array, Call, Literal, Member, Node, Object, Spread
 from themis_server.query.values.canonical import EACH, Selector
 from themis_server.schema.intervals import ALL_INTERVALS
@@ -25,9 +26,12 @@ _ORDERED_AS_READ: Final = ("interval", "time")
 """Any other string would be above all values of these types, or between arbitrary ones."""
 
 
-def with_casts(operands: Sequence[Node], compared: Sequence[Lineage], parameters: Parameters) -> Sequence[Node]:
+def with_casts(
+    operands: Sequence[Node], compared: Sequence[Lineage], parameters: Parameters, *, is_equality: bool
+) -> Sequence[Node]:
     """Cast the operands of a comparison to a common type, given the lineage of the values that it takes from each."""
     sides = list(map(_roots, compared))
+    operands = with_time_casts(operands, sides, is_equality=is_equality)
     declared = {one.sql_type for side in sides for one in side} - {""}
     if not declared:
         return _with_member_casts(operands, compared, parameters)

@@ -47,6 +47,8 @@ class Origin(NamedTuple):
     sql_type: str = ""
     owner: str = ""
     """For a stored value, its collection if that declares SQL types, or else `*`. Empty for a computed one."""
+    time: str = ""
+    """If it is known to be a time: `text`, or the unit of its number (see `time_casts`)."""
 
 
 Lineage = frozenset[Origin]

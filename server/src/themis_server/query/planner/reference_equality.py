@@ -4,7 +4,7 @@ This pass follows the `lineage` of each value through a logical plan. Wherever a
 UPSERT compares references, it converts both sides to canonical form. Equality is ordinary from then on, so no optimizer
 rule can change the result, and queries still return references as they are stored.
 
-The same pass adds the `implicit_casts` of comparisons with attributes that have an SQL type.
+The same pass adds the `implicit_casts` of comparisons with attributes that have an SQL type, and the `time_casts`.
 """
 
 from __future__ import annotations
@@ -67,6 +67,7 @@ from themis_server.query.planner.steps import (
     Variable,
     Window,
 )
+from themis_server.query.planner.time_casts import of_operator, of_points
 from themis_server.query.store import Collection
 from themis_server.query.tree import (
     Array,
@@ -291,7 +292,8 @@ class ReferenceEquality:
         match node:
             case Binary() | Quantified() if node.operator in _COMPARISONS:
                 compared = list(map(select_path, inputs[-2:], _compared_paths(node)))
-                left, right = with_casts((node.left, node.right), compared, self._parameters)
+                is_equality = node.operator in _EQUALITIES
+                left, right = with_casts((node.left, node.right), compared, self._parameters, is_equality=is_equality)
                 return node if left is node.left and right is node.right else replace(node, left=left, right=right)
             case Call("IN_RANGE", arguments):
                 compared = list(inputs[:3])
@@ -301,7 +303,9 @@ class ReferenceEquality:
                 compared = [select(inputs[0]), inputs[1]]
             case _:
                 return node
-        operands = with_casts(arguments[: len(compared)], compared, self._parameters)
+        operands = with_casts(
+            arguments[: len(compared)], compared, self._parameters, is_equality=node.name != "IN_RANGE"
+        )
         return replace(node, arguments=(*operands, *arguments[len(compared) :]))
 
     def _children(self, node: NodeT) -> tuple[NodeT, list[Lineage]]:
@@ -343,8 +347,13 @@ class ReferenceEquality:
                 return found
             case Call("URN"):
                 return GIVEN
+            case Call("POINTS", arguments):
+                windows = next(map(self._constant, arguments[4:]), None)
+                return computed(inputs) | of_points(windows, self._parameters)
             case Call(name, arguments):
                 return result_lineage(name, arguments, inputs)
+            case Binary():
+                return of_operator(node, inputs)
         return computed(inputs)
 
     def _expansion(self, node: Expansion | Match) -> _Traced:
@@ -372,7 +381,9 @@ class ReferenceEquality:
 
     def _member(self, of: Lineage, key: Node) -> Lineage:
         """Return the lineage of `of[key]`."""
-        names = frozenset([one.path[0] for one in of if one.path and (one.source > Source.UNKNOWN or one.sql_type)])
+        names = frozenset(
+            [one.path[0] for one in of if one.path and (one.source > Source.UNKNOWN or one.sql_type or one.time)]
+        )
         match self._constant(key):
             case Literal(int() as position) if position >= 0:
                 return select(of, position)
@@ -425,7 +436,9 @@ def _array_lineage(node: Array, inputs: Sequence[Lineage]) -> Lineage:
         pairs = zip(node.items, inputs, strict=True)
         return nested(union([select(one) if isinstance(item, Spread) else one for item, one in pairs]))
     distinct = set(inputs)
-    if len(distinct) == 1 or all([one.source is Source.GIVEN for lineage in distinct for one in lineage]):
+    if len(distinct) == 1 or all(
+        [one.source is Source.GIVEN and not one.time for lineage in distinct for one in lineage]
+    ):
         return nested(union(distinct))
     return union([nested(one, at) for at, one in enumerate(inputs)])
 

@@ -128,6 +128,7 @@ class Restriction(Node, frozen=True):
     The operator is a comparison, `NOT IN` or `STARTS_WITH`; or one that casts the field to a string: `PREFIX`, `LIKE`,
     `ILIKE` (which ignores case) or `=~`. With `ARITHMETIC`, the value has the arguments of `arithmetic_bounds.solve`.
     With `REFERENCE`, the field names the same document as the value, in any spelling. `OUTSIDE` has [low, high].
+    A comparison such as `>= TIME` applies to the `TO_TIME` of the field.
     """
 
     operator: str

@@ -10,37 +10,41 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, to_number
 from themis_server.query.values.order import sort_key
 from themis_server.storage.exact_json import ExactFloat, LongDecimal
+from themis_server.storage.time_keys import is_time, time_key
 
 MEMBERS_MAX: Final = 10_000_000
 """The size limit of an array generated from a few numbers, such as a range."""
 NUMBERS: Final[frozenset[type]] = frozenset({int, float, ExactFloat, LongDecimal})
 TEXTS: Final[frozenset[type]] = frozenset({str})
 PLAIN: Final[frozenset[type]] = NUMBERS | {str, NoneType}
-"""Types that Python compares and hashes as AQL does. Excludes bool, because True == 1 in Python."""
+"""Types whose `time_key` Python compares and hashes as AQL does. Excludes bool, because True == 1 in Python."""
 
 
 def key_of(value: Any) -> Any:
     """Return a hashable key that is equal for values equal in AQL. Unlike `sort_key`, it has no order."""
-    return value if value.__class__ in PLAIN else sort_key(value)
+    return time_key(value) if value.__class__ in PLAIN else sort_key(value)
 
 
 def keys_of(array: list[Any]) -> list[Any]:
     """Return the `key_of` each element."""
-    return array if PLAIN.issuperset(map(type, array)) else [key_of(element) for element in array]
+    kinds = set(map(type, array))
+    if not kinds <= PLAIN:
+        return list(map(key_of, array))
+    return list(map(time_key, array)) if str in kinds else array
 
 
 def distinct(array: Iterable[Any]) -> list[Any]:
     """Return the elements without those that equal an earlier one."""
     found: dict[Any, Any] = {}
     for element in array:
-        found.setdefault(element if element.__class__ in PLAIN else sort_key(element), element)
+        found.setdefault(time_key(element) if element.__class__ in PLAIN else sort_key(element), element)
     return list(found.values())
 
 
 def ordered(array: list[Any]) -> list[Any]:
     """Sort stably in AQL's order."""
     kinds = set(map(type, array))
-    return sorted(array) if kinds <= NUMBERS or kinds <= TEXTS else sorted(array, key=sort_key)
+    return sorted(array) if kinds <= NUMBERS else sorted(array, key=time_key if kinds <= TEXTS else sort_key)
 
 
 def index_of(array: list[Any], value: Any) -> int:
@@ -51,6 +55,8 @@ def index_of(array: list[Any], value: Any) -> int:
         return next(
             (at for at, element in enumerate(array) if element.__class__ is kind and sort_key(element) == key), -1
         )
+    if is_time(value):
+        array, value = list(map(time_key, array)), time_key(value)
     at = -1
     try:
         while True:

@@ -8,6 +8,7 @@ from xxhash import xxh64_intdigest
 
 from themis_server.query.values.casts import narrowed
 from themis_server.storage import exact_json
+from themis_server.storage.time_keys import time_key
 
 _SEED: Final = 0xDEADBEEF
 _SHORT_MAX: Final = 126
@@ -20,7 +21,7 @@ def hash_of(value: Any) -> int:
     A string is hashed in its VelocyPack encoding, so that MINHASH signatures of strings match ArangoDB's.
     """
     if value.__class__ is str:
-        raw = value.encode()
+        raw = time_key(value).encode()
         head = bytes([0x40 + len(raw)]) if len(raw) <= _SHORT_MAX else b"\xbf" + len(raw).to_bytes(8, "little")
         return xxh64_intdigest(head + raw, _SEED)
     return xxh64_intdigest(_encode(_canonical(value)), _SEED)
@@ -38,4 +39,4 @@ def _canonical(value: Any) -> Any:
         return elements
     if kind is dict:
         return {name: _canonical(element) for name, element in value.items() if element is not None}
-    return value
+    return time_key(value)

@@ -1,7 +1,7 @@
 """The total order of AQL values: null < bool < number < string < array < object.
 
-Numbers compare by value, strings by code point, arrays element by element (the shorter is padded with nulls), and
-objects by the sorted union of their attribute names (a missing attribute is null).
+Numbers compare by value, strings by the code points of their `time_key`, arrays element by element (the shorter is
+padded with nulls), and objects by the sorted union of their attribute names (a missing attribute is null).
 
 The normalized keys of `themis_native` (`rows/key.rs`) implement the same order.
 """
@@ -12,6 +12,7 @@ from hashlib import blake2b
 from typing import Any, Final
 
 from themis_server.storage.exact_json import LongDecimal
+from themis_server.storage.time_keys import time_key
 
 RANKS: Final[dict[type, int]] = {type(None): 0, bool: 1, int: 2, float: 2, str: 3, list: 4, dict: 5}
 """The order of the types."""
@@ -26,6 +27,8 @@ def compare(left: Any, right: Any) -> int:
     if rank != other:
         return -1 if rank < other else 1
     if rank <= _SCALAR_RANK_MAX:
+        if left.__class__ is str:
+            left, right = time_key(left), time_key(right)
         if not rank or left == right:
             return 0
         return -1 if left < right else 1
@@ -37,7 +40,7 @@ def equal(left: Any, right: Any) -> bool:
     """Whether two values are equal in AQL: 1 equals 1.0, but true does not equal 1."""
     one, two = left.__class__, right.__class__
     if one is two and one is not list and one is not dict:
-        return bool(left == right)
+        return bool(left == right) or (one is str and time_key(left) == time_key(right))
     if RANKS[one] != RANKS[two]:
         return False
     return bool(left == right) if one is not list and one is not dict else bool(sort_key(left) == sort_key(right))
@@ -47,7 +50,7 @@ def sort_key(value: Any) -> Any:
     """Return a key that Python orders and hashes as AQL compares the value; for sorting and grouping."""
     kind = value.__class__
     if kind is str:
-        return (3, value)
+        return (3, time_key(value))
     if kind is int or kind is float:
         return (2, value)
     if value is None:

@@ -7,6 +7,8 @@ from fractions import Fraction
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.values.arrays import NUMBERS
+from themis_server.query.values.numbers import ARITHMETIC, number_of
+from themis_server.storage.exact_json import decimal_of
 
 _METHODS: Final = ("rank", "interpolation", "linear")
 
@@ -39,7 +41,8 @@ class Percentile(NamedTuple):
         low, *above = between(position, position + 2)
         if not rest or low == above[0]:
             return low
-        return float((Fraction(str(low)) * (whole - rest) + Fraction(str(above[0])) * rest) / whole)
+        step = ARITHMETIC.multiply(ARITHMETIC.subtract(decimal_of(above[0]), decimal_of(low)), rest)
+        return number_of(ARITHMETIC.add(decimal_of(low), ARITHMETIC.divide(step, whole)))
 
 
 MEDIAN: Final = Percentile()

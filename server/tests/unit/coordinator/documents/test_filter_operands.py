@@ -106,7 +106,7 @@ def test_a_value_that_no_system_attribute_can_have_is_refused(name, value):
 
 
 @pytest.mark.parametrize("operand", [instant("123"), {"$in": [instant("123")]}])
-@pytest.mark.parametrize(("other", "warnings"), [("123000001", 0), ("123000000", 1)])
-def test_an_equality_warns_only_of_another_spelling(operand, other, warnings):
+@pytest.mark.parametrize(("other", "is_equal"), [("123000001", False), ("123000000", True)])
+def test_an_equality_finds_every_spelling_of_an_instant(operand, other, is_equal):
     found = select(things([{"_key": one, "at": instant(one)} for one in ("123", other)]), {"at": operand})
-    assert (found.rows, len(found.warnings)) == (["123"], warnings)
+    assert (sorted(found.rows), found.warnings) == (["123"] + [other] * is_equal, [])

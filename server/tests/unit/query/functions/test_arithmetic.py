@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import math
+from fractions import Fraction
 from typing import Any
 
 import pytest
@@ -113,3 +114,19 @@ def test_random_numbers_are_the_executions_own() -> None:
 @given(NUMBERS, st.sampled_from(["ABS", "CEIL", "FLOOR", "ROUND", "SIN", "COS", "TAN", "ATAN", "RADIANS"]))
 def test_a_finite_number_stays_one(number: float, name: str) -> None:
     assert math.isfinite(call(name, number))
+
+
+@pytest.mark.medium
+@given(st.decimals(-(10**9), 10**9, places=4), st.integers(-3, 5))
+def test_round_takes_digits_and_rounds_a_number_as_it_is_written(number: Any, digits: int) -> None:
+    scale = Fraction(10) ** digits
+
+    assert call("ROUND", float(number), digits) == float(math.floor(Fraction(number) * scale + Fraction(1, 2)) / scale)
+
+
+@pytest.mark.parametrize(
+    ("number", "digits", "expected"),
+    [(2.675, 2, 2.68), (-0.125, 2, -0.12), (2**63 - 3, -1, 2**63 + 2), (1.7e308, 9, 1.7e308), (5, -(10**9), 0)],
+)
+def test_round_is_exact_at_halves_and_for_large_numbers(number: float, digits: int, expected: float) -> None:
+    assert call("ROUND", number, digits) == expected

@@ -1,6 +1,8 @@
 from __future__ import annotations
 
+from datetime import UTC, datetime, timedelta
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import pytest
 from hypothesis import given
@@ -130,3 +132,44 @@ def test_time_is_cut_into_equal_pieces_before_1970_too() -> None:
     assert call("DATE_ROUND", "1969-12-31T23:59:00Z", 15, "minutes") == "1969-12-31T23:45:00.000Z"
     for wrong in ((0, "days"), (1.5, "days"), (None, "days"), (1, "months"), (1, None)):
         assert warned("DATE_ROUND", 0, *wrong) == Number.FUNCTION_ARGUMENT_TYPE_MISMATCH
+
+
+_DAYS = st.dates(datetime(2019, 1, 1).date(), datetime(2029, 1, 1).date())
+_DATETIMES = st.builds(lambda day, hour: datetime(day.year, day.month, day.day, hour), _DAYS, st.sampled_from([0, 13]))
+
+
+@pytest.mark.medium
+@given(_DATETIMES, _DATETIMES)
+def test_months_quarters_and_years_are_counted_on_the_calendar(one: datetime, other: datetime) -> None:
+    start, end = sorted((one, other))
+    months = 12 * (end.year - start.year) + end.month - start.month - ((end.day, end.hour) < (start.day, start.hour))
+
+    for unit, length in (("months", 1), ("quarters", 3), ("years", 12)):
+        assert call("DATE_DIFF", str(start), str(end), unit) == months // length
+        assert call("DATE_DIFF", str(end), str(start), unit) == -(months // length)
+        assert 0 <= call("DATE_DIFF", str(start), str(end), unit, True) - months // length < 1
+
+
+@pytest.mark.parametrize(
+    ("start", "end", "unit", "expected"),
+    [
+        ("2026-01-01", "2027-01-01", "y", 1),
+        ("2026-02-01", "2026-02-15", "m", 0.5),
+        ("2026-01-31", "2026-02-28", "m", 28 / 29),
+        ("2026-01-31", "2026-03-01", "m", 1),
+        ("2024-02-29", "2025-03-01", "y", 1),
+        ("2026-07-01", "2026-01-01", "q", -2),
+    ],
+)
+def test_a_fraction_is_a_share_of_the_period_that_has_begun(start: str, end: str, unit: str, expected: float) -> None:
+    assert call("DATE_DIFF", start, end, unit, True) == expected
+
+
+@pytest.mark.medium
+@given(_DATETIMES, st.sampled_from(["UTC", "Europe/Berlin", "Pacific/Auckland"]))
+def test_weeks_start_on_monday_and_quarters_every_three_months(moment: datetime, zone: str) -> None:
+    day = moment.replace(tzinfo=UTC).astimezone(ZoneInfo(zone)).replace(hour=0)
+    starts = {"week": day - timedelta(day.weekday()), "quarter": day.replace(month=(day.month - 1) // 3 * 3 + 1, day=1)}
+
+    for unit, start in starts.items():
+        assert datetime.fromisoformat(call("DATE_TRUNC", str(moment), unit, zone)) == start.astimezone(UTC)

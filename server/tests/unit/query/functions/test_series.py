@@ -67,3 +67,34 @@ def test_what_cannot_be_is_null_with_a_warning(store: MemoryStore, arguments: st
 def test_a_loop_over_points_says_which_option_is_wrong(store: MemoryStore) -> None:
     with pytest.raises(QueryError, match=r"POINTS: .*`step`"):
         run_query("FOR p IN POINTS(cpu, 1, 2, null, {step: '5m'}) RETURN p", store)
+
+
+@pytest.mark.parametrize(
+    ("unit", "per_second"), [("null", 1000), ("{unit: 's'}", 1), ("{unit: @unit}", 10**6), ("@options", 10**6)]
+)
+@pytest.mark.parametrize(
+    "bound",
+    ["@at", "DATE_TIMESTAMP(@at)", "DATE_ADD(@at, 0, 'day')", "FIRST([@at])", "@number", "DATE_ISO8601(@at) - 0"],
+)
+def test_the_time_of_a_point_compares_by_time(store: MemoryStore, unit: str, per_second: int, bound: str) -> None:
+    store.series = [SeriesPoints({}, [n * per_second for n in (1, 2, 3)], {"v": [1, 2, 3]})]
+    given = {"at": "1970-01-01T01:00:02+01:00", "number": 2 * per_second, "unit": "us", "options": {"unit": "us"}}
+    loop = f"FOR p IN POINTS(cpu, null, null, null, {unit})"
+    params = {name: value for name, value in given.items() if f"@{name}" in loop + bound}
+
+    for condition, expected in {
+        f"< {bound}": [1],
+        f">= {bound}": [2, 3],
+        f"== {bound}": [2],
+        f"IN [{bound}]": [2],
+    }.items():
+        assert run_query(f"{loop} FILTER p.time {condition} RETURN p.v", store, params).rows == expected, condition
+    assert run_query(f"{loop} COLLECT AGGREGATE t = MIN(p.time) RETURN t < {bound}", store, params).rows == [True]
+
+
+def test_the_time_of_a_point_compares_with_all_its_digits(store: MemoryStore) -> None:
+    store.series = [SeriesPoints({}, [1772366400000, 1772366400000.5, 1772366400000.501], {"v": [1, 2, 3]})]
+
+    found = run_query('FOR p IN POINTS(cpu) FILTER p.time >= "2026-03-01T12:00:00.000500000Z" RETURN p.v', store)
+
+    assert found.rows == [2, 3]

@@ -69,7 +69,7 @@ def test_values_equal_those_of_queries_and_never_change():
     assert repr(exact_json.rounded(found)) == repr(
         rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", v=VALUES)
     )
-    assert digest_of(found, False).hex() == "3b221244a43205e5f65b57e914ce2663", (
+    assert digest_of(found, False).hex() == "78bd45ff9a1d80e6ead2ce844e8765a5", (
         "stored entries change: this needs a new index format"
     )
 
@@ -79,6 +79,27 @@ def test_a_legacy_index_keeps_the_values_of_release_0_7():
     found = [[evaluator_of(one, True)({"a": a, "b": b}) for one in EXPRESSIONS] for a, b in product(VALUES, VALUES)]
 
     assert digest_of(found, True).hex() == "a8d2b21feea166461a49baee99fd1318"
+
+
+TIMES = [
+    *(None, 1772323200000, "x", "2025-03-01", "2026-03-01", "2026-03-01T00:00:00.000Z", "2026-02-28T23:00:00-01:00"),
+    *("2026-03-01T00:00:00.000500000Z", ["2026-03-01T00:00:00.000Z", "2026-03-01T01:00:00+02:00"], {"x": "2026-03-01"}),
+]
+ON_TIMES = [
+    *EXPRESSIONS,
+    *[f'DATE_DIFF(a, b, "{unit}"{more})' for unit in ("Y", "months", "q", "w") for more in ("", ", true")],
+    *('DATE_TRUNC(a, "week")', 'DATE_TRUNC(a, "Quarters")', "IN_RANGE(a, b, b, true, true)", "a >= DATE_TIMESTAMP(b)"),
+    *('a IN [DATE_TRUNC(b, "day")]', "a + 1 > DATE_TIMESTAMP(b)", "MIN([a, b])", "MAX([a, b])"),
+]
+
+
+@pytest.mark.medium
+def test_times_have_the_values_of_queries_or_in_a_legacy_index_those_of_release_0_7():
+    def values(is_legacy):
+        return [[evaluator_of(one, is_legacy)({"a": a, "b": b}) for one in ON_TIMES] for a, b in product(TIMES, TIMES)]
+
+    assert values(False) == rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(ON_TIMES)}]", v=TIMES)
+    assert digest_of(values(True), True).hex() == "6d22f653358dd7b0559ae18705d6b498"
 
 
 def test_a_value_beyond_the_limits_of_a_query_is_null():
