@@ -148,5 +148,6 @@ def test_every_sdk_reads_what_one_has_written(
         assert peer("get", key, None) == described, reader
         assert peer("find", copy, None) == described, reader
     # A filter matches only if the stored form is the same too.
-    same = {name: getattr(sample, name) for name in ("at", "amount", "count", "blob", "id", "text")}
+    written = _build(described)  # in whole milliseconds, which is all that JavaScript's Date holds
+    same = {name: getattr(written, name) for name in ("at", "amount", "count", "blob", "id", "text")}
     assert db.collection("samples").count({"_key": key, **same}) == 1

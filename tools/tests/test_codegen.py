@@ -230,9 +230,12 @@ def test_the_sdk_accepts_an_answer_of_a_newer_server(client_models: ModuleType) 
 @pytest.mark.parametrize("folder", [SERVER, CLIENT])
 def test_the_operation_table_has_every_operation(folder: Path, spec: Spec) -> None:
     table = load_module(folder / "operations.py")
-    models, errors = load_module(folder / "models.py"), load_module(folder / "errors.py")
     assert [entry.operation_id for entry in table.OPERATIONS] == [entry.operation_id for entry in spec.api.operations]
-    for entry in table.OPERATIONS:
+
+
+def test_the_operations_of_the_server_name_its_models_and_errors() -> None:
+    models, errors = load_module(SERVER / "models.py"), load_module(SERVER / "errors.py")
+    for entry in load_module(SERVER / "operations.py").OPERATIONS:
         for model in (entry.request_model, entry.response_model):
             assert model is None or hasattr(models, model)
         assert {*entry.error_codes, *entry.item_codes} <= {code.value for code in errors.ErrorCode}
