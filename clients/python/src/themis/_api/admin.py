@@ -16,7 +16,28 @@ _T = TypeVar("_T")
 
 
 class Admin(AdminMethods):
-    """The administrative methods of `ThemisClient`. Those about the cluster lack their prefix `admin_`."""
+    """The administrative methods of `ThemisClient`. Those about the cluster lack their prefix `admin_`.
+
+    Attributes:
+        health: Check whether a node accepts requests.
+        topology: List the shards for administration.
+        metrics: Get the metrics.
+        history: Get the metrics history of all nodes.
+        status: Get the cluster status.
+        nodes: List the nodes.
+        node: Describe a node.
+        remove_node: Remove a node from the cluster.
+        drain_node: Drain a node.
+        undrain_node: Cancel the draining of a node.
+        shards: List the shards with their replicas.
+        shard: Describe a shard.
+        transfer_leader: Give a shard another leader.
+        replace_replica: Move a replica to another node.
+        set_replicas: Set the replication factor.
+        join_tokens: List the join tokens.
+        create_join_token: Create a join token.
+        revoke_join_token: Revoke a join token.
+    """
 
     def __init__(self, client: ThemisClient) -> None:
         self._client = client

@@ -87,7 +87,13 @@ class DocumentPath:
 
 
 class ReadSettings(TypedDict, total=False):
-    """Options of a read; by default those of `connect`."""
+    """Options of a read; by default those of `connect`.
+
+    Attributes:
+        timeout: Seconds for the call, including retries.
+        consistency: The consistency level.
+        max_lag_ms: With bounded consistency, the maximum replica lag.
+    """
 
     timeout: float | None
     consistency: Consistency | None
@@ -99,6 +105,20 @@ class QuerySettings(ReadSettings, total=False):
 
     Attributes:
         idempotency_key: Makes a repeat of the call write nothing twice. By default one is generated, to cover retries.
+        batch_size: The maximum rows per response.
+        query_id: An ID by which `stop_query` can stop it.
+        full_count: Whether to count the rows before the last LIMIT.
+        count: Whether to count all rows before returning the first.
+        profile: Whether to measure each step.
+        stream: Whether rows are computed as they are fetched.
+        max_runtime_ms: Its time limit.
+        memory_limit: Its memory limit in bytes.
+        atomic: Whether it runs as a serializable transaction.
+        fail_on_warning: Whether a warning fails it.
+        max_warning_count: The maximum number of warnings reported.
+        cache: Whether to use the result cache.
+        idle_ttl_s: When an idle cursor expires.
+        optimizer_rules: The rules to disable (`-name`) or enable (`+name`).
     """
 
     idempotency_key: str | None
@@ -119,7 +139,16 @@ class QuerySettings(ReadSettings, total=False):
 
 
 class FeedSettings(TypedDict, total=False):
-    """Options of a change feed, as `ThemisClient.changes` describes them."""
+    """Options of a change feed, as `ThemisClient.changes` describes them.
+
+    Attributes:
+        since: "start", "now", or a saved position.
+        types: Only changes of these types.
+        key_prefix: Only keys that begin with this.
+        filter: A condition on the document.
+        follow: Whether to wait for further changes.
+        timeout: Seconds to keep reconnecting while no node answers.
+    """
 
     since: str
     types: Sequence[ChangeType] | None
@@ -130,7 +159,22 @@ class FeedSettings(TypedDict, total=False):
 
 
 class IndexSettings(TypedDict, total=False):
-    """Options of an index, as `ThemisClient.create_index` describes them."""
+    """Options of an index, as `ThemisClient.create_index` describes them.
+
+    Attributes:
+        name: Its name.
+        type: Its type.
+        unique: Whether no two documents may have the same values.
+        sparse: Whether to omit documents with a null or missing field.
+        expire_after_s: For type `ttl`, the lifetime of a document.
+        stored: Further attributes to keep in the entries.
+        dimensions: For type `vector`, the length of each vector.
+        analyzer: For type `fulltext`, the analyzer.
+        scope: Whether it is local or global.
+        where: The AQL condition of a partial index.
+        expressions: Whether a field may be an AQL expression.
+        timeout: Seconds for the call, including retries.
+    """
 
     name: str
     type: IndexType
@@ -147,7 +191,18 @@ class IndexSettings(TypedDict, total=False):
 
 
 class VectorSettings(TypedDict, total=False):
-    """Options of a vector search, as `ThemisClient.vector_search` describes them."""
+    """Options of a vector search, as `ThemisClient.vector_search` describes them.
+
+    Attributes:
+        attribute: The attribute that has the vectors.
+        metric: The similarity metric.
+        recall: The target mean recall; 1 is exact.
+        text: The full-text query of a hybrid search.
+        text_attribute: The attribute to search for it.
+        text_attributes: Several such attributes.
+        analyzer: The full-text analyzer.
+        timeout: Seconds for the call, including retries.
+    """
 
     attribute: str
     metric: VectorMetric
@@ -160,7 +215,14 @@ class VectorSettings(TypedDict, total=False):
 
 
 class TraversalSettings(TypedDict, total=False):
-    """Options of a traversal, as `ThemisClient.graph_traverse` describes them."""
+    """Options of a traversal, as `ThemisClient.graph_traverse` describes them.
+
+    Attributes:
+        min_depth: The minimum depth in edges.
+        direction: How edges are followed.
+        limit: The maximum number of vertices.
+        timeout: Seconds for the call, including retries.
+    """
 
     min_depth: int
     direction: EdgeDirection
@@ -169,7 +231,14 @@ class TraversalSettings(TypedDict, total=False):
 
 
 class PathSettings(TypedDict, total=False):
-    """Options of a path search, as `ThemisClient.graph_paths` describes them."""
+    """Options of a path search, as `ThemisClient.graph_paths` describes them.
+
+    Attributes:
+        k: The maximum number of paths.
+        weight: The edge attribute whose sum is minimized.
+        direction: How edges are followed.
+        timeout: Seconds for the call, including retries.
+    """
 
     k: int
     weight: str
@@ -178,7 +247,21 @@ class PathSettings(TypedDict, total=False):
 
 
 class PointSettings(TypedDict, total=False):
-    """Options of a time series query, as `ThemisClient.query_points` describes them."""
+    """Options of a time series query, as `ThemisClient.query_points` describes them.
+
+    Attributes:
+        tags: The tags that series must have.
+        start: The inclusive start.
+        end: The exclusive end.
+        fields: The fields to return.
+        every: The window length, such as `5m`.
+        aggregates: The aggregates per field and window.
+        fill: The value of empty windows.
+        by: The tags to group series by.
+        zone: The time zone that windows align to.
+        unit: The unit of numeric times.
+        timeout: Seconds for the call, including retries.
+    """
 
     tags: dict[str, Any]
     start: Any
