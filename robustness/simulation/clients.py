@@ -170,6 +170,7 @@ class Client:
             digest=operation.id if operation.idempotent else b"",
             fingerprint=operation.id,
             expires_ms=now_ms + _KEY_LIFE_MS,
+            retention_ms=_KEY_LIFE_MS,
             atomic=atomic,
             table_epoch=self._routes.table_epoch,
         )

@@ -266,7 +266,9 @@ class Faults:
     def _wall_clock(self) -> None:
         node = self._someone()
         if node is not None:
-            offset_us = self._random.choice((-3600, -5, -1, 0, 1, 5, 3600)) * _S
+            # Only the newest rules keep idempotency keys through a jump of days.
+            far_s = 3600 if self._world.plan.upgrade_us else 3 * 86_400
+            offset_us = self._random.choice((-far_s, -5, -1, 0, 1, 5, far_s)) * _S
             self._world.note(node.id, "fault", f"the wall clock is {offset_us // _S} s off")
             node.clock.set_wall(offset_us)
 

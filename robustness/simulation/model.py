@@ -44,6 +44,7 @@ from themis_server.statemachine.move_commands import (
     MoveCommand,
     ReleaseRanges,
 )
+from themis_server.statemachine.rules import ELAPSED_TIME
 from themis_server.statemachine.version import EPOCH_UNIX_MS
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.ownership import Ownership
@@ -128,7 +129,7 @@ class ShardModel:
             return MutateResult(tuple(Outcome(Status.RULES_TOO_OLD, 0) for _ in command.writes))
         now_ms = (proposed >> 12) + EPOCH_UNIX_MS
         known = self.shared.remembered.get(command.digest) if command.digest else None
-        if known is not None and known.expires_ms > now_ms:
+        if known is not None and (self.rules >= ELAPSED_TIME or known.expires_ms > now_ms):  # no run lasts a day
             if known.fingerprint != command.fingerprint:
                 return KeyReused()
             return MutateResult(known.outcomes, True, self.last_version)

@@ -11,7 +11,7 @@ from robustness.faults import FaultContext, clocks
 from themis import connect
 from tools.waiting import wait_for
 
-JUMP_S = 14 * 3600  # the largest offset of a time zone, for a hardware clock that keeps local time
+JUMP_S = 72 * 3600  # longer than the retention of keys
 URN = "urn:themis:document:shop:{}:{}".format
 REQUESTS = {
     "put": ("PUT", f"/entity/{URN('rows', uuid4())}", {}),
@@ -19,6 +19,7 @@ REQUESTS = {
     "generated primary key": ("POST", "/namespaces/shop/collections/numbered/entities", {}),
     "batch": ("POST", "/batch/put", {"items": [{"urn": URN("rows", uuid4()), "doc": {}} for _ in range(9)]}),
     "transaction": ("POST", "/transactions", {"operations": [{"op": "put", "urn": URN("rows", uuid4()), "doc": {}}]}),
+    "catalog change": ("POST", "/namespaces/shop/collections", {"name": "once", "model": "document"}),
     "query": ("POST", "/query/aql", {"query": "INSERT {} INTO rows", "namespace": "shop"}),
 }
 

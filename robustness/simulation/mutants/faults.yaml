@@ -625,10 +625,20 @@
   about: A retry at the new owner is applied a second time.
   changes:
     - function: themis_server.statemachine.data:DataMachine._import_records
-      old: "self._records.import_moved(records, version.to_unix_ms(proposed), overlay)"
+      old: "self._records.import_moved(records, now_ms, ahead_ms, overlay)"
       new: "pass"
   caught_by: [commands match the model, a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
   needs: [moves]
+
+- name: idempotency records expire by the wall clock
+  about: A retry at a leader whose clock is days ahead is applied a second time.
+  changes:
+    - function: themis_server.statemachine.data:DataMachine.apply
+      old: self.state.clock_ms + entry.elapsed_ms
+      new: self._unix_ms
+  caught_by: [commands match the model]
+  needs: [wall_clock]
+  seeds: 300
 
 - name: statistics not handed over
   about: The source still counts the rows that it has released.

@@ -16,10 +16,11 @@ from typing import Protocol
 
 from themis_server.portability import ELAPSED_CLOCK
 
-__all__ = ["Clock", "ManualClock", "SystemClock"]
+__all__ = ["Clock", "ManualClock", "RetentionClock", "SystemClock"]
 
 _NS_PER_MS = 1_000_000
 _NS_PER_S = 1_000_000_000
+_CATCH_UP_MAX_MS = 60_000
 
 
 class Clock(Protocol):
@@ -46,6 +47,30 @@ class SystemClock:
     def unix_ms(self) -> int:
         """Return the machine's wall clock in whole milliseconds."""
         return time.time_ns() // _NS_PER_MS
+
+
+class RetentionClock:
+    """The clock for whatever deletes data by age. It follows a jump ahead only at twice the normal speed.
+
+    So a wrong clock that is corrected a minute later has deleted only what was due within that minute.
+    """
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self._read_ms = round(clock.monotonic_s() * 1000)
+        self._offset_ms = clock.unix_ms() - self._read_ms
+        """The greatest difference between the two clocks that it has accepted. A jump back does not lower it."""
+
+    def monotonic_s(self) -> float:
+        """Return the monotonic reading in seconds."""
+        return self._clock.monotonic_s()
+
+    def unix_ms(self) -> int:
+        """Return the wall clock, or an earlier time."""
+        unix_ms, now_ms = self._clock.unix_ms(), round(self._clock.monotonic_s() * 1000)
+        gain_ms, self._read_ms = min(now_ms - self._read_ms, _CATCH_UP_MAX_MS), now_ms
+        self._offset_ms += max(min(unix_ms - now_ms - self._offset_ms, gain_ms), 0)
+        return min(unix_ms, now_ms + self._offset_ms)
 
 
 class ManualClock:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.clock import Clock, ManualClock, SystemClock
+from themis_server.clock import Clock, ManualClock, RetentionClock, SystemClock
 
 
 def test_the_system_clock_reads_the_machine() -> None:
@@ -61,3 +61,18 @@ def test_setting_the_wall_clock_leaves_the_monotonic_one_alone() -> None:
 def test_time_does_not_pass_backwards() -> None:
     with pytest.raises(ValueError, match="backwards"):
         ManualClock().advance(-0.001)
+
+
+def test_the_retention_clock_follows_a_jump_ahead_at_twice_the_speed_and_returns_at_once_from_one_back() -> None:
+    clock = ManualClock(unix_ms=5_000_000)
+    retention = RetentionClock(clock)
+    clock.set_unix_ms(0)
+    assert retention.unix_ms() == 0
+    clock.set_unix_ms(5_030_000)
+
+    readings = []
+    for _ in range(5):
+        readings.append(retention.unix_ms())
+        clock.advance(10)
+
+    assert readings == [5_000_000, 5_020_000, 5_040_000, 5_060_000, 5_070_000]

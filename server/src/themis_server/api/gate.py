@@ -141,8 +141,9 @@ class Gate:
         """Whether the first request with an idempotency key may have come under another access mode."""
         if not (changed_ms := self._records.mode_changed_ms):
             return False
-        lifetime_ms = _GENERATED_KEY_RETRIES_MS if origin is KeyOrigin.GENERATED else self._key_retention_ms
-        return self._now_ms() < changed_ms + lifetime_ms
+        if origin is KeyOrigin.GENERATED:
+            return self._now_ms() < changed_ms + _GENERATED_KEY_RETRIES_MS
+        return self._access.may_have_keys_of_former_mode(self._key_retention_ms)
 
     def _lacks_key_owner(self, call: Call) -> bool:
         if not self._records.mode_changed_ms or "Idempotency-Key" not in call.headers:

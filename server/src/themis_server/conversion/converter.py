@@ -20,7 +20,14 @@ from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.maintenance.min_version import MinVersion
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, stored_ids
 from themis_server.metadata.catalog.keys import collection_key, indexes_key, schema_key
-from themis_server.metadata.catalog.records import ChangeLog, Conversion, ConversionHistory, Namespace, NamespaceRecord
+from themis_server.metadata.catalog.records import (
+    ChangeLog,
+    Conversion,
+    ConversionHistory,
+    Namespace,
+    NamespaceRecord,
+    unexpired,
+)
 from themis_server.metadata.ddl import change_logs, indexes
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.shard.consistency.read_guard import STRONG
@@ -228,7 +235,7 @@ class Converter:
 
     def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
         now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())
-        former = [(number, until_ms) for number, until_ms in earlier.former if now_ms < until_ms]
+        former = unexpired(earlier.former, now_ms)
         expires_ms = now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms
         return ConversionHistory(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
 

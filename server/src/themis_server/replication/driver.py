@@ -441,7 +441,7 @@ class Driver:
                 )
                 done += rejected
             if accepted:
-                done += group.propose(accepted, proposed, self._limits.entry_bytes_max)
+                done += group.propose(accepted, proposed, self._clock.monotonic_s(), self._limits.entry_bytes_max)
             self._dirty[group_id] = group
         for group_id, handle in work.barriers:
             group = self.groups.get(group_id)
@@ -534,7 +534,7 @@ class Driver:
                 self._tasks.ingestions.hold(group, group.needed)
             if (soft_state := (ready.leader, ready.term, ready.role)) != group.soft_state:
                 self._led_changed = True
-                group.soft_state_changed(soft_state)
+                group.soft_state_changed(soft_state, self._clock.monotonic_s())
                 self._maybe_sole_voter.append(group)
                 self._reconciler.reconsider(group)
             if group.barriers:

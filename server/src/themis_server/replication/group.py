@@ -103,6 +103,8 @@ class Group:
         self.view = GroupView(group_id)
         self.leader = 0
         self.proposals = PendingProposals()
+        self._stamped_ms = 0
+        """On a leader: up to when, on the monotonic clock, its entries account for the elapsed time."""
         self.barriers = ReadBarriers()
         self.held: list[_Entry] = []
         """Committed entries that are not applied, because the first one has `needed` a run (see `ingestion`)."""
@@ -261,20 +263,25 @@ class Group:
 
     # Input
 
-    def propose(self, proposals: list[Proposal], proposed: int, entry_bytes_max: int) -> list[Completion]:
+    def propose(self, proposals: list[Proposal], proposed: int, now_s: float, entry_bytes_max: int) -> list[Completion]:
         """Batch proposals into as few entries as their size allows; return those that were rejected."""
         if not self.is_leader:
             return self._reject_all(proposals, NotLeader(self.raft.leader))
         payloads: list[bytes] = []
         handles: list[list[object]] = []
+        # A leader of a term that `soft_state_changed` has yet to see must not count its predecessor's time.
+        now_ms, term = int(now_s * 1000), self.raft.term
+        elapsed_ms = now_ms - self._stamped_ms if self.soft_state[:2] == (self.node_id, term) else 0
         for part in split_into_entries(proposals, entry_bytes_max):
-            payloads.append(encode_entry(proposed, [proposal.command for proposal in part]))
+            payloads.append(encode_entry(proposed, [proposal.command for proposal in part], elapsed_ms))
+            elapsed_ms = 0
             handles.append([proposal.handle for proposal in part])
         try:
             first = self.raft.propose(payloads)
         except themis_native.ProposalDropped as dropped:
             return self._reject_all(proposals, self._rejection_error(dropped))
-        self.proposals.expect(first, self.raft.term, handles)
+        self._stamped_ms = now_ms
+        self.proposals.expect(first, term, handles)
         return []
 
     @staticmethod
@@ -560,9 +567,10 @@ class Group:
         else:
             self.view.lease_until_s = inf if self.is_sole_voter and self.is_leader else self.lease_until_s
 
-    def soft_state_changed(self, soft_state: tuple[int, int, str]) -> None:
+    def soft_state_changed(self, soft_state: tuple[int, int, str], now_s: float) -> None:
         """Record and publish another leader, term or role."""
         self.soft_state, self.is_settled_on_majority = soft_state, False
+        self._stamped_ms = int(now_s * 1000)
         self.refresh_view()
 
     def refresh_view(self) -> None:

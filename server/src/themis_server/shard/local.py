@@ -418,8 +418,9 @@ class LocalHost:
             encoded, mutate = part.command, checked_mutate(part.command, self._command_bytes_max)
             if mutate.digest:
                 # Use this node's clock, as the entry does. By the caller's clock the key might expire at once.
-                expires_ms = self._clock.unix_ms() + self._idempotency_retention_ms
-                encoded, mutate = b"", msgspec.structs.replace(mutate, expires_ms=expires_ms)
+                retention_ms = self._idempotency_retention_ms
+                expires_ms = self._clock.unix_ms() + retention_ms
+                encoded, mutate = b"", msgspec.structs.replace(mutate, expires_ms=expires_ms, retention_ms=retention_ms)
             result = await replica.mutate(mutate, encoded)
             if isinstance(result, KeyReused):
                 return WriteResult([], reused=True)

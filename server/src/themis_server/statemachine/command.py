@@ -103,6 +103,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     pool: Pool | None = None
     """Of the record. From rules version 5 on, its limit replaces `records_max`."""
     is_background: bool = msgspec.field(default_factory=in_background)
+    retention_ms: int = 0
+    """From rules version 6 on, this much elapsed time replaces `expires_ms`. 0: as long as is left until then."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -415,11 +417,8 @@ class Entry(msgspec.Struct, array_like=True, frozen=True):
 
     proposed: int
     commands: tuple[Command, ...]
-
-
-class _EncodedEntry(msgspec.Struct, array_like=True, frozen=True):
-    proposed: int
-    commands: list[msgspec.Raw]
+    elapsed_ms: int = 0
+    """On the leader's monotonic clock: since its previous entry, or since its election."""
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -442,9 +441,10 @@ def encode_descriptor(descriptor: CollectionDescriptor) -> bytes:
     return _encoder.encode(descriptor)
 
 
-def encode_entry(proposed: int, commands: list[bytes]) -> bytes:
+def encode_entry(proposed: int, commands: list[bytes], elapsed_ms: int = 0) -> bytes:
     """Return the payload of an entry that carries encoded `commands`."""
-    return FORMAT + _encoder.encode(_EncodedEntry(proposed, [msgspec.Raw(command) for command in commands]))
+    raw = [msgspec.Raw(command) for command in commands]
+    return FORMAT + _encoder.encode((proposed, raw, elapsed_ms) if elapsed_ms else (proposed, raw))
 
 
 def decode_entry(payload: bytes) -> Entry:

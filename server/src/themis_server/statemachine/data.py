@@ -107,6 +107,8 @@ class DataMachine:
         self._run_backfill = run_backfill
         self._on_write = on_write
         self.state = load_state(reader, shard)
+        self._unix_ms = 0
+        """The leader's clock in the entry that is being applied."""
         start, end = keys.dropped_range(shard)
         self._dropped = {int.from_bytes(key[-4:]) for key, _ in reader.scan(start, end)}
         self._owned = OwnedRanges(reader, shard)
@@ -177,13 +179,15 @@ class DataMachine:
         results: list[Result] = []
         if payload:
             entry = decode_entry(payload)
-            now_ms = version.to_unix_ms(entry.proposed)
+            now_ms = self._unix_ms = version.to_unix_ms(entry.proposed)
             proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
             commands, ticket, ingested = entry.commands, self._ingestion.ticket, None
             if ticket is not None and IngestRun(ticket.number) in commands:
                 # First, because the entry must be untouched if it has to wait for the run.
                 at = commands.index(IngestRun(ticket.number))
                 ingested = self._ingestion.ingest(ticket, proposed, overlay)
+            if self.state.rules >= rules.ELAPSED_TIME:
+                now_ms = self.state.clock_ms = self.state.clock_ms + entry.elapsed_ms
             for command in commands:
                 if self._moves.is_source:
                     results.append(self._apply_as_source(command, proposed, now_ms, overlay))
@@ -268,6 +272,8 @@ class DataMachine:
             )
         if self.state.rules < rules.GEO_SHAPES <= rules_version:
             self._indexes.rebuild_geo(overlay)
+        if self.state.rules < rules.ELAPSED_TIME <= rules_version:
+            self.state.clock_ms = self._unix_ms  # so that the stored records keep their expiry
         if rules_version > self.state.rules:
             self.state.rules = rules_version
             self._entities.listeners = self._create_listeners()
@@ -295,7 +301,7 @@ class DataMachine:
         if not isinstance(result, _Executed):
             return result
         if command.digest:
-            record = _record_of(command, result.outcomes)
+            record = self._record_of(command, result.outcomes)
             self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(result.outcomes, False, self.state.last_version)
 
@@ -322,7 +328,7 @@ class DataMachine:
             if not isinstance(result, _Executed):
                 return result
             known.update(zip(new, result.outcomes, strict=True))
-            record = replace(_record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
+            record = replace(self._record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
             record = record if earlier is None else idempotency.merged(earlier, record)
             self._records.store(part.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(tuple([known[at] for at in part.positions]), not new, self.state.last_version)
@@ -391,12 +397,24 @@ class DataMachine:
         if record is None and (full := self._records.refusal(command.pool, now_ms)):
             return full
         outcomes = (Outcome(Status.CHECKED, 0),)
-        record = _record_of(command, outcomes)
+        record = self._record_of(command, outcomes)
         self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
-    def _import_records(self, records: Sequence[tuple[bytes, bytes]], proposed: int, overlay: Overlay) -> None:
-        self._records.import_moved(records, version.to_unix_ms(proposed), overlay)
+    def _record_of(self, command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
+        expires_ms = command.expires_ms
+        if self.state.rules >= rules.ELAPSED_TIME:
+            expires_ms = self.state.clock_ms + (command.retention_ms or max(expires_ms - self._unix_ms, 0))
+        placed, value = b"".join(placements(command.writes)), command.swap.value if command.swap else b""
+        return Record(command.fingerprint, expires_ms, outcomes, placed, value)
+
+    def _import_records(
+        self, records: Sequence[tuple[bytes, bytes]], source_clock_ms: int, proposed: int, overlay: Overlay
+    ) -> None:
+        now_ms, ahead_ms = version.to_unix_ms(proposed), 0
+        if self.state.rules >= rules.ELAPSED_TIME:  # a record keeps the time that it has left
+            now_ms, ahead_ms = self.state.clock_ms, self.state.clock_ms - (source_clock_ms or now_ms)
+        self._records.import_moved(records, now_ms, ahead_ms, overlay)
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         outcomes = tuple(self._entities.write(command, proposed, overlay))
@@ -484,11 +502,6 @@ def _required_rules(command: Mutate) -> int:
     if command.points:
         return rules.POINTS
     return int(command.atomic or any([write.name or write.op == WriteOp.CHECK for write in command.writes]))
-
-
-def _record_of(command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
-    placed, value = b"".join(placements(command.writes)), command.swap.value if command.swap else b""
-    return Record(command.fingerprint, command.expires_ms, outcomes, placed, value)
 
 
 def _placements(command: Mutate) -> list[PlacementKey]:

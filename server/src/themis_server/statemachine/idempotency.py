@@ -32,7 +32,7 @@ _UUID = Struct("16s")
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True):
-    """One recorded request: its fingerprint, its expiry (Unix ms), and the outcome of each of its writes."""
+    """One recorded request: its fingerprint, its expiry (`MachineState.clock_ms`), and each write's outcome."""
 
     fingerprint: bytes
     expires_ms: int
@@ -175,11 +175,15 @@ class RecordWriter:
         if self._state.records:  # any record from before the upgrade may be a caller's, so they only expire
             self._evict_unpooled(now_ms, self._state.records, overlay)
 
-    def import_moved(self, moved: Sequence[tuple[bytes, bytes]], now_ms: int, overlay: Overlay) -> None:
-        """Store the records of a moved range by digest, merged with the shard's own, even if their pools are full."""
+    def import_moved(self, moved: Sequence[tuple[bytes, bytes]], now_ms: int, ahead_ms: int, overlay: Overlay) -> None:
+        """Store the records of a moved range by digest, merged with the shard's own, even if their pools are full.
+
+        This shard's clock is `ahead_ms` ahead of their source's.
+        """
         own_records = overlay.get_each([self._prefix + digest for digest, _ in moved])
         for (digest, stored), stored_own in zip(moved, own_records, strict=True):
             record = _decoder.decode(stored)
+            record = replace(record, expires_ms=max(record.expires_ms + ahead_ms, 0))
             if stored_own is not None and (own := _decoder.decode(stored_own)).expires_ms > now_ms:
                 both = replace(merged(own, record), pool=own.pool or record.pool)
                 record = both if record.expires_ms > now_ms else own

@@ -34,6 +34,10 @@ class MachineState(msgspec.Struct, array_like=True):
     """None of those expires before this; saves a lookup on every write. 0 if unknown."""
     rules: int = rules.FIRST
     """The active rules version (see `statemachine.rules`)."""
+    clock_ms: int = 0
+    """From rules version 6 on, the time by which idempotency records expire: Unix time at the activation, and then the
+    sum of `Entry.elapsed_ms`. It never jumps, and stands still without a leader.
+    """
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -48,8 +52,8 @@ def load_state(reader: Reader, group: int) -> MachineState:
 
 def save_state(overlay: Overlay, group: int, state: MachineState) -> None:
     """Add the state of a group's machine to the batch that holds the applied entries' effects."""
-    # Under rules version 0 the encoding must match release 0.1, which has no `rules` field.
-    stored = state if state.rules else msgspec.structs.astuple(state)[:-1]
+    # Under older rules the encoding must match that of their releases, which lack the last fields.
+    stored = state if state.rules >= rules.ELAPSED_TIME else msgspec.structs.astuple(state)[: 7 if state.rules else 6]
     overlay.put(keys.machine_state(group), _encoder.encode(stored))
 
 

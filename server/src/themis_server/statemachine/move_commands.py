@@ -86,6 +86,8 @@ class ImportRows(msgspec.Struct, array_like=True, frozen=True, tag="I"):
     read_at: int
     source_version: int
     reports_tallies: bool = False
+    source_clock_ms: int = 0
+    """By which the idempotency records among the rows expire; 0 if that is Unix time."""
 
 
 class ChecksumRows(msgspec.Struct, array_like=True, frozen=True, tag="K"):

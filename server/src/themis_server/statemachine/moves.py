@@ -79,8 +79,8 @@ class ShardParts(NamedTuple):
     dropped: Collection[int]
     drop: Callable[[int, int, Overlay], object]
     """Drops a collection, given the leader's clock reading."""
-    import_records: Callable[[Sequence[tuple[bytes, bytes]], int, Overlay], None]
-    """Stores another shard's idempotency records under their digests, given the leader's clock reading."""
+    import_records: Callable[[Sequence[tuple[bytes, bytes]], int, int, Overlay], None]
+    """Stores another shard's idempotency records under their digests, given its clock and the leader's."""
 
 
 class MoveParticipant:
@@ -261,7 +261,7 @@ class MoveParticipant:
         for prefix, rows in move_rows.grouped(command.rows):
             if prefix == move_rows.RECORD:
                 records = [(key[1:], value) for key, value in rows if value is not None]
-                self._parts.import_records(records, proposed, overlay)
+                self._parts.import_records(records, command.source_clock_ms, proposed, overlay)
             elif not prefix.startswith(move_rows.DATA):
                 for key, value in rows:
                     if value is not None and not self._is_dropped(collection := move_rows.collection_of(key)):

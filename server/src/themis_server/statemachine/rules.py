@@ -42,6 +42,7 @@ need them.
 6  release 0.8
    - an index that is not legacy tells long decimals apart, and its expressions calculate exactly
    - such an index holds and compares times by their `time_key`, and its `DATE_DIFF` follows the calendar
+   - idempotency records expire by elapsed time (see `MachineState.clock_ms`)
 """
 
 from __future__ import annotations
@@ -69,6 +70,7 @@ FENCED_READS: Final = 5
 ANNOUNCEMENTS: Final = 5
 SORTED_RUNS: Final = 5
 EXACT_INDEXES: Final = 6
+ELAPSED_TIME: Final = 6
 NEWEST: Final = 6
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
 """The release that all nodes must run before each rules version is activated."""

@@ -174,9 +174,13 @@ async def test_a_key_from_before_a_conversion_is_refused_for_its_whole_retention
         await request()
         await tenant.convert("colocated")
 
-        node.clock.set_unix_ms(node.clock.unix_ms() + 86_000_000)
+        await node.changes.forget_expired()
+        node.clock.set_unix_ms(node.clock.unix_ms() + 500_000_000)
+        node.clock.advance(86_000)
+        await node.changes.forget_expired()
         await refused(request(), ErrorCode.OUTCOME_UNKNOWN)
-        node.clock.set_unix_ms(node.clock.unix_ms() + 500_000)
+        node.clock.advance(500)
+        await node.changes.forget_expired()
         await request()
 
 

@@ -34,12 +34,16 @@ class MachineHarness:
         self.engine = MemoryEngine() if engine is None else engine
         self.machine = DataMachine(SHARD, self.engine) if machine is None else machine
         self.now_ms = NOW_MS
+        self.clock_error_ms = 0
+        """By how much the leader's wall clock is ahead of `now_ms`."""
         if machine is None and self.machine.state.rules < by_rules:
             self.entry(ActivateRules(by_rules))
 
     def apply_into(self, overlay: Overlay, *commands: Command) -> list[Result]:
         """Apply one entry, proposed at `now_ms`, into a write that the caller makes."""
-        payload = encode_entry(version.from_unix_ms(self.now_ms), [encode_command(command) for command in commands])
+        state, proposed = self.machine.state, version.from_unix_ms(self.now_ms + self.clock_error_ms)
+        elapsed_ms = max(self.now_ms - state.clock_ms, 0) if state.clock_ms else 0
+        payload = encode_entry(proposed, [encode_command(command) for command in commands], elapsed_ms)
         return self.machine.apply(self.machine.state.applied_index + 1, 1, payload, overlay)
 
     def entry(self, *commands: Command) -> list[Result]:

@@ -120,7 +120,7 @@ def test_fields_that_an_older_release_did_not_write_have_their_defaults() -> Non
 
 
 def test_fields_that_a_newer_release_appends_are_passed_over() -> None:
-    newer = b"\x01" + msgspec.msgpack.encode([7, [["d", 5, "what this release does not know"]], "nor this"])
+    newer = b"\x01" + msgspec.msgpack.encode([7, [["d", 5, "what this release does not know"]], 0, "nor this"])
 
     assert decode_entry(newer) == Entry(7, (DropCollection(5),))
 

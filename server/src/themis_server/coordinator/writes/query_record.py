@@ -36,10 +36,15 @@ class QueryRecord:
 
     def _current_slots(self) -> list[int | None]:
         """Return where new records go, and then where those from before a conversion are; None stands for the hash."""
-        namespace = self._gateway.catalog_sync.catalog.namespaces.get(self._namespace)
+        catalog = self._gateway.catalog_sync.catalog
+        namespace = catalog.namespaces.get(self._namespace)
         if namespace is None or not (namespace.record.colocates_keys or self._is_script):
             return [None]
-        former = [slot for slot, until_ms in namespace.record.former_slots if self._now_ms < until_ms]
+        former = [
+            slot
+            for slot, until_ms in namespace.record.former_slots
+            if catalog.may_have_keys(namespace.revision, until_ms, self._now_ms)
+        ]
         return [namespace.record.slot, *former, None] if former else [namespace.record.slot]
 
     def _first_name(self, key: str, slot: int | None) -> str:

@@ -11,6 +11,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.ddl.key_ages import KeyAges
 from themis_server.gateway.documents.commands import digest
 from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.shards.operations import Shards
@@ -101,6 +102,7 @@ class CatalogChanges:
         self._retention_ms = retention_ms
         self._drops = drops
         self._hide = hide
+        self.key_ages = KeyAges(self._catalog, store, clock, retention_ms)
 
     async def once(
         self,
@@ -158,8 +160,9 @@ class CatalogChanges:
 
     async def _replayed(self, known: Value | None, fingerprint: str, now_ms: int, namespace: str) -> DdlResponse | None:
         """Return the recorded response, or None; raises idempotency_key_reused."""
-        if known is None or (record := _decoder.decode(known.data)).expires_ms <= now_ms:
+        if known is None or self._has_expired(known, now_ms):
             return None
+        record = _decoder.decode(known.data)
         if record.fingerprint != fingerprint:
             raise key_reused()
         if record.namespace_created_ms:
@@ -168,15 +171,19 @@ class CatalogChanges:
                 return None
         return DdlResponse(record.status, record.body.encode(), True)
 
+    def _has_expired(self, known: Value, now_ms: int) -> bool:
+        return not self._catalog.may_have_keys(known.revision, _decoder.decode(known.data).expires_ms, now_ms)
+
     def _created_ms(self, namespace: str) -> int:
         found = self._catalog.namespaces.get(namespace)
         return 0 if found is None else found.record.created_ms
 
     async def forget_expired(self) -> None:
-        """Delete expired idempotency records."""
+        """Age the idempotency records, and delete those that have expired."""
+        await self.key_ages.advance()
         now_ms = self._clock.unix_ms()
         listing = await self._store.list(_IDEMPOTENCY_PREFIX)
-        due = [key for key, value in listing.values.items() if _decoder.decode(value.data).expires_ms <= now_ms]
+        due = [key for key, value in listing.values.items() if self._has_expired(value, now_ms)]
         for batch in batches(map(Delete, due)):
             await self._store.transaction({}, batch)
 

@@ -134,6 +134,7 @@ class CommandBuilder:
             catalog_revision=catalog_revision,
             part=BatchPart(digest(key), batch, tuple(positions)) if batch else None,
             pool=limits.pool(pool),
+            retention_ms=limits.idempotency_retention_ms,
         )
 
 

@@ -182,7 +182,7 @@ class Entities:
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
         if key is not None and collection.record.converted is not None:
-            await self._writes.former_keys.require_unused(key, [(collection, write.uuid)], commands.now_ms())
+            await self._writes.former_keys.require_unused(key, [(collection, write.uuid)])
         shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
         if collection.schema is not None and write.op != WriteOp.DELETE:
             try:

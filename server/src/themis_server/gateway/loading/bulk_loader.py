@@ -163,6 +163,7 @@ class BulkLoader:
             table_epoch=table_epoch,
             points=points,
             pool=builder.limits.pool(SERVER_POOL),
+            retention_ms=builder.limits.idempotency_retention_ms,
             schema=revision_of(handle.collection),
             catalog_revision=handle.catalog_revision,
         )

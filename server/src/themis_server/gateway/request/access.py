@@ -74,6 +74,11 @@ class AccessControl:
         for listener in self.listeners:
             listener(event)
 
+    def may_have_keys_of_former_mode(self, retention_ms: int) -> bool:
+        """Whether idempotency keys from before the last change of the access mode may still hold."""
+        records, catalog = self.records, self._catalog_sync.catalog
+        return catalog.may_have_keys(records.mode_changed_at, records.mode_changed_ms + retention_ms, self._now_ms())
+
     def is_valid(self, principal: Principal) -> bool:
         """Whether the credentials of a principal are neither revoked nor expired."""
         return self._now_ms() < self.records.rights(principal).expires_ms

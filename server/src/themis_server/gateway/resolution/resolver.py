@@ -321,6 +321,13 @@ class Resolver:
         found = [one for one in self._catalog.by_id.values() if not {one.id, *one.log_ids}.isdisjoint(ids)]
         return sorted(found, key=lambda one: one.name)
 
+    def former_ids(self, collection: Collection) -> list[int]:
+        """Return the ids that a collection had before conversions, as long as they may scope idempotency keys."""
+        if (converted := collection.record.converted) is None:
+            return []
+        holds, now_ms = self._catalog.may_have_keys, self._clock.unix_ms()
+        return [number for number, until_ms in converted.former if holds(collection.revision, until_ms, now_ms)]
+
     def is_current(self, collection: Collection) -> bool:
         """Whether a collection still has its name in this node's catalog."""
         current = self._catalog.by_prefix.get(collection.prefix.text)

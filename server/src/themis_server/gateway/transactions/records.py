@@ -56,6 +56,7 @@ class Records:
                 table_epoch=table_epoch,
                 swap=swap,
                 pool=limits.pool(pool),
+                retention_ms=limits.idempotency_retention_ms,
             )
             proposed = await self._writes.propose_one(self._router.owner(anchor), command)
             if isinstance(proposed, ThemisServerError):

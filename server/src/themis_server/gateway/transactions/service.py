@@ -191,7 +191,6 @@ class TransactionService:
     ) -> None:
         self._retrier = retrier
         self._former_keys = FormerKeys(retrier, shards)
-        self._now_ms = clock.unix_ms
         self.shards = shards
         self.quotas = quotas
         self._now_s = clock.monotonic_s
@@ -249,7 +248,7 @@ class TransactionService:
         async def attempt(_: Transaction) -> Report:
             if (key := options.idempotency_key) and any(map(_conversions, request.items)):
                 entities = [(item.handle.collection, item.write.uuid) for item in request.items]
-                await self._former_keys.require_unused(key, entities, self._now_ms(), options.part)
+                await self._former_keys.require_unused(key, entities, options.part)
             if (report := await self._attempt(attempts, request, provenance)) is None:
                 raise ItemsFailedError
             if options.independent and context.bindings is not None:

@@ -28,11 +28,9 @@ class FormerKeys:
         self._retrier = retrier
         self._shards = shards
 
-    async def require_unused(
-        self, key: str, entities: Sequence[tuple[Collection, bytes]], now_ms: int, part: int = 0
-    ) -> None:
+    async def require_unused(self, key: str, entities: Sequence[tuple[Collection, bytes]], part: int = 0) -> None:
         """Raise outcome_unknown if the key has a record from before. The first entity's collection scopes the key."""
-        former = {collection.id: _former_ids(collection, now_ms) for collection, _ in entities}
+        former = {collection.id: self._retrier.former_ids(collection) for collection, _ in entities}
         if not any(former.values()):
             return
         ids = {number: earlier or [number] for number, earlier in former.items()}
@@ -66,11 +64,6 @@ class FormerKeys:
             return False
 
         return await self._retrier.follow_moves(look_up)
-
-
-def _former_ids(collection: Collection, now_ms: int) -> list[int]:
-    converted = collection.record.converted
-    return [] if converted is None else [number for number, until_ms in converted.former if now_ms < until_ms]
 
 
 def _lookup(record: bytes, keys: Sequence[PlacementKey], table_epoch: int) -> Mutate:

@@ -210,7 +210,7 @@ class WritePath:
                 return None, None
             if options.idempotency_key is not None and handle.collection.record.converted is not None:
                 entities = [(handle.collection, mutation.uuid) for mutation in mutations]
-                await self.former_keys.require_unused(options.idempotency_key, entities, self.commands.now_ms())
+                await self.former_keys.require_unused(options.idempotency_key, entities)
             # With a key everything is sent again: chunks are numbered, and the applied ones are replayed.
             positions = pending if options.idempotency_key is None else range(len(mutations))
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""

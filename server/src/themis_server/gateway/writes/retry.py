@@ -42,6 +42,7 @@ class Retrier:
 
     def __init__(self, resolver: Resolver, router: Router, clock: Clock) -> None:
         self._resolver = resolver
+        self.former_ids = resolver.former_ids
         self._router = router
         self._now_s = clock.monotonic_s
 

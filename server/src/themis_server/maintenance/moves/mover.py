@@ -285,7 +285,8 @@ class _Mover:
         self, source: _Source, rows: Iterable[Row], cursor: bytes | None, logged: int, *, is_final: bool = False
     ) -> ImportRows:
         move, step = self._move, self._target.record.step
-        return ImportRows(move.id, step, tuple(rows), cursor, logged, source.record.logged, source.version, is_final)
+        read_at, clock_ms = source.record.logged, load_state(source.reader, move.source).clock_ms
+        return ImportRows(move.id, step, tuple(rows), cursor, logged, read_at, source.version, is_final, clock_ms)
 
     def _on_import(self, result: MoveResult | None) -> None:
         if result is None or not result.is_applied:

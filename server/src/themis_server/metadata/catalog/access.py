@@ -106,7 +106,8 @@ class AccessRecords:
 
     def __init__(self) -> None:
         self.mode: Mode = "open"
-        self.mode_changed_ms = 0
+        self.mode_changed_ms = self.mode_changed_at = 0
+        """When the mode last changed, and at which revision."""
         self.revision = 0
         """The revision of `MODE`: it changes with the mode, a user or a grant."""
         self.users: dict[str, UserRecord] = {}
@@ -121,7 +122,7 @@ class AccessRecords:
     def clear(self) -> None:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
-        self.mode_changed_ms, self._token_revisions = 0, {}
+        self.mode_changed_ms, self.mode_changed_at, self._token_revisions = 0, 0, {}
         self.removed = set()
         self.invalidate()
 
@@ -130,7 +131,7 @@ class AccessRecords:
         if key == MODE:
             self.mode, self.revision = decode_mode(data), 0 if data is None else revision
         elif key == MODE_CHANGED:
-            self.mode_changed_ms = int(data or 0)
+            self.mode_changed_ms, self.mode_changed_at = int(data or 0), revision
         elif key.startswith(USERS):
             if data is None:
                 self.users.pop(key.removeprefix(USERS), None)

@@ -103,6 +103,8 @@ class Catalog:
         """Chooses the slot of a namespace that its first collection creates; None for a hashed one."""
         self.changed_at = 0
         """The revision of its last change, which every node reaches. `revision` may be that of other metadata."""
+        self.aged_revision = 0
+        """Revisions up to this one are older than the retention of idempotency keys (see `gateway.ddl.key_ages`)."""
         self.generation = 0
         """Counts the changes of this copy, so that nothing derived from it needs a list of those that matter."""
         self.subscribers: list[set[int]] = []
@@ -161,6 +163,10 @@ class Catalog:
     def revision(self) -> int:
         """The store revision of the latest change seen by this node."""
         return self.barrier.revision
+
+    def may_have_keys(self, revision: int, until_ms: int, now_ms: int) -> bool:
+        """Whether the idempotency keys that a revision gave this expiry may still hold, even if a clock has jumped."""
+        return now_ms < until_ms or revision > self.aged_revision
 
     async def load(self) -> None:
         """Load the whole catalog, from the local replica or cache if there is one."""

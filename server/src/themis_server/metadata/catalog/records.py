@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar
 
 import msgspec
 
@@ -19,6 +19,8 @@ GEO = "geo"
 VECTOR = "vector"
 FULLTEXT = "fulltext"
 _DAY_MS = 86_400_000
+
+_Place = TypeVar("_Place")
 
 
 class NamespaceOptions(msgspec.Struct, frozen=True):
@@ -105,8 +107,13 @@ class NamespaceRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
     def moved_to(self, slot: int | None, now_ms: int, retention_ms: int) -> NamespaceRecord:
         """Return it with another slot. The present one keeps its idempotency records for their retention."""
-        former = [(earlier, until_ms) for earlier, until_ms in self.former_slots if now_ms < until_ms]
+        former = unexpired(self.former_slots, now_ms)
         return msgspec.structs.replace(self, slot=slot, former_slots=(*former, (self.slot, now_ms + retention_ms)))
+
+
+def unexpired(former: tuple[tuple[_Place, int], ...], now_ms: int) -> list[tuple[_Place, int]]:
+    """Return the former places of idempotency keys that are worth keeping: the last one whatever the clock says."""
+    return [*[(place, until_ms) for place, until_ms in former[:-1] if now_ms < until_ms], *former[-1:]]
 
 
 class NamespaceId(NamedTuple):

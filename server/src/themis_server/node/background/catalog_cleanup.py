@@ -23,12 +23,14 @@ async def clean_catalog(changes: CatalogChanges, is_controller: Callable[[], boo
         changes: Performs the cleanup.
         is_controller: Returns whether this node runs the placement controller.
     """
-    for number in count():
+    rounds = count()
+    while True:
+        steps = [changes.key_ages.follow]
         if is_controller():
+            steps += [changes.forget_expired] * (next(rounds) % _FORGET_EVERY_ROUNDS == 0) + [changes.finish_drops]
+        for step in steps:
             try:
-                await changes.finish_drops()
-                if number % _FORGET_EVERY_ROUNDS == 0:
-                    await changes.forget_expired()
+                await step()
             except ThemisServerError as error:
                 _log.warning("metadata.tidy.failed", why=str(error))
         await asyncio.sleep(_EVERY_S)

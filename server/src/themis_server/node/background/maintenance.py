@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from typing import Final
 
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.config import Storage
+from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.topology.model import TopologyView
 from themis_server.shard.background import changefeed, rules
@@ -17,6 +19,8 @@ from themis_server.shard.background.point_compaction import PointCompactor
 from themis_server.shard.background.size_backfill import SizeBackfill
 from themis_server.shard.background.ttl import Delete, TtlSweeper
 from themis_server.shard.replicas import Replicas
+from themis_server.statemachine.command import AdvanceVersion, encode_command
+from themis_server.storage import keys
 from themis_server.storage.engine import Engine
 
 _EVERY_S: Final = 2.0
@@ -24,6 +28,7 @@ _TRIM_EVERY_S: Final = 60.0
 _MEASURE_EVERY_S: Final = 10.0
 _EXPIRE_EVERY_S: Final = 5.0
 _PACK_EVERY_S: Final = 15.0
+_AGE_EVERY_S: Final = 3600.0
 _PAUSE_S: Final = 0.015
 """Between rounds while work remains."""
 
@@ -43,7 +48,7 @@ class ShardMaintenance:
     ) -> None:
         self._replicas = replicas
         self._topology = topology
-        self._clock = clock
+        self._clock = RetentionClock(clock)
         self._event_retention_ms = storage.change_feed_retention_s * 1000
         self._trim_at_s = 0.0
         self._arranging = CatalogSync(replicas, catalog)
@@ -60,6 +65,7 @@ class ShardMaintenance:
             "expiring": self._expire,
             "change-log-retention": self._trim_logs,
             "packing": self._pack,
+            "key-aging": self._record_elapsed_time,
         }
 
     async def _sync_shards(self) -> None:
@@ -73,6 +79,16 @@ class ShardMaintenance:
                 self._trim_at_s = now_s + _TRIM_EVERY_S
                 await changefeed.trim(led, self._clock.unix_ms() - self._event_retention_ms)
             await asyncio.sleep(_EVERY_S)
+
+    async def _record_elapsed_time(self) -> None:
+        """Have quiet shards with idempotency records log the time, which a restart or an election would forget."""
+        while True:
+            await asyncio.sleep(_AGE_EVERY_S)
+            for replica in list(self._replicas.by_shard.values()):
+                records = keys.idempotency(replica.group, b"")
+                if replica.view.is_leader and any(replica.engine.scan(records, keys.after_prefix(records), 1)):
+                    with suppress(ThemisServerError):  # the keys only last longer
+                        await replica.propose(encode_command(AdvanceVersion(0)))
 
     async def _measure(self) -> None:
         """Backfill the byte counts of collections created before an upgrade."""

@@ -48,6 +48,7 @@ from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
+from themis_server.clock import RetentionClock
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.detached.service import DetachedQueries
@@ -255,7 +256,7 @@ def build_services(components: Components) -> Services:
         clock,
     )
     dropped = components.instruments.points_dropped
-    appending = PointWriter(gateway, clock, dropped.labels("retention"))
+    appending = PointWriter(gateway, RetentionClock(clock), dropped.labels("retention"))
     downsampler = Downsampler(gateway, asking, appending, clock)
     rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
     gateway.jobs.register(DownsamplingResumer(rule_runs))

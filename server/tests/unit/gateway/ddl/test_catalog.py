@@ -132,13 +132,29 @@ async def test_a_change_that_is_overtaken_time_after_time_is_given_up_and_says_s
 async def test_a_key_is_forgotten_when_its_time_has_passed(node: InProcess) -> None:
     await create(node, "app", "k")
     await create(node, "later", "l")
+    await node.changes.forget_expired()
     node.clock.advance(RETENTION_MS / 1000)
+    await node.changes.key_ages.advance()
     await refused(create(node, "app", "k"), ErrorCode.NAMESPACE_EXISTS)
 
     await node.changes.forget_expired()
 
     assert (await node.store.list("/idempotency/")).values == {}
+
+
+async def test_a_key_ages_by_the_time_that_the_node_runs_whatever_its_clock_says(node: InProcess) -> None:
     await node.changes.forget_expired()
+    await create(node, "app", "k")
+    for _ in range(3):
+        await node.changes.forget_expired()
+        assert (await create(node, "app", "k")).replayed
+        node.clock.set_unix_ms(node.clock.unix_ms() + 100 * RETENTION_MS)
+        node.clock.advance(0.4 * RETENTION_MS / 1000)
+        await node.changes.forget_expired()
+        await node.crash()
+
+    await node.changes.key_ages.follow()
+    await refused(create(node, "app", "k"), ErrorCode.NAMESPACE_EXISTS)
 
 
 # Drops
