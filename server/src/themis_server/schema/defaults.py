@@ -53,7 +53,7 @@ class Defaults:
 
     def accepts(self, at: str, value: Any) -> bool:
         """Whether a value, which may have got defaults, conforms to a subschema."""
-        return self.schema.accepts(at, exact_json.rounded(value) if self._exact else value)
+        return self.schema.accepts(at, value)
 
     def keyword(self, at: str, name: str, kind: type) -> Any:
         """Return the array or object that a subschema has under a keyword; an empty one if there is none."""

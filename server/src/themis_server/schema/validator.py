@@ -5,10 +5,10 @@ Remote references are never fetched, and pattern matching is bounded in time (se
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import islice
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 import jsonschema_rs
 import msgspec
@@ -25,6 +25,9 @@ from themis_server.schema.subschemas import (
     targets_of,
     uri_of,
 )
+from themis_server.storage import exact_json
+
+T = TypeVar("T")
 
 VIOLATIONS_MAX: Final = 100
 """The most violations reported for one document."""
@@ -38,6 +41,7 @@ _RULES: Final = {
     "oneOfMultipleValid": "oneOf",
     _BACKTRACKING: "pattern",
 }
+_COMPARED: Final = {"const", "enum", "exclusiveMaximum", "exclusiveMinimum", "maximum", "minimum", "multipleOf"}
 _MESSAGE_MAX: Final = 300
 NAME_MAX: Final = 256
 """`patternProperties` cannot be given a deadline. Where they backtrack, names and steps are limited instead."""
@@ -65,6 +69,7 @@ class CompiledSchema:
         asserts_formats: bool = False,
         system: Collection[str] = (),
         deadline: patterns.Deadline | None = None,
+        exact: dict[str, Any] | None = None,
     ) -> None:
         """Compile a schema; raises `InvalidSchema`.
 
@@ -73,6 +78,7 @@ class CompiledSchema:
             asserts_formats: whether `format` is checked even if the schema does not require it.
             system: top-level attributes that are validated only if the schema names them.
             deadline: limits the patterns that backtrack.
+            exact: the schema as `exact_json` decodes it, if that differs.
         """
         draft = schema.get("$schema", _DRAFT)
         if not isinstance(draft, str) or draft.rstrip("#") != _DRAFT:
@@ -87,6 +93,7 @@ class CompiledSchema:
         self._schema = copy_of(schema)
         self._hidden = _allow_system_attributes(self._schema, system)
         self._names_backtrack = any(map(patterns.needs_backtracking, _name_patterns(self._schema)))
+        self._restore_digits(exact or {})
         self._translate_patterns()
         self.subschemas = dict(subschemas(self._schema))
         try:
@@ -101,6 +108,12 @@ class CompiledSchema:
             raise InvalidSchema(self._readable(str(error))) from None
         self._subvalidators: dict[str, jsonschema_rs.Validator] = {}
         self._name_matchers: dict[str, jsonschema_rs.Validator] = {}
+
+    def _restore_digits(self, exact: dict[str, Any]) -> None:
+        own = dict(subschemas(self._schema)) if exact else {}
+        for at, subschema in subschemas(exact) if exact else ():
+            for keyword in _COMPARED & subschema.keys() & own.get(at, {}).keys():
+                own[at][keyword] = exact_json.with_decimals(subschema[keyword])
 
     def _translate_patterns(self) -> None:
         keeps_names = any("patternProperties" in reference for _, _, reference in references(self._schema))
@@ -161,7 +174,7 @@ class CompiledSchema:
             yield Violation("", "", "patternProperties", message)
             return
         self.begin_document()
-        if self._validator.is_valid(document) and not self._deadline.expired:
+        if _exactly(self._validator.is_valid, document) and not self._deadline.expired:
             return
         errors = () if self._deadline.expired else self._errors(document)
         if self._deadline.expired:
@@ -175,13 +188,13 @@ class CompiledSchema:
 
     def _errors(self, document: Mapping[str, Any]) -> list[jsonschema_rs.ValidationError]:
         self.begin_document()
-        return list(islice(self._validator.iter_errors(document), VIOLATIONS_MAX))
+        return _exactly(lambda one: list(islice(self._validator.iter_errors(one), VIOLATIONS_MAX)), document)
 
     def accepts(self, pointer: str, value: Any) -> bool:
         """Whether a value conforms to a subschema."""
         if pointer not in self._subvalidators:
             self._subvalidators[pointer] = self._compile({"$ref": uri_of(self._schema, pointer)}, self._registry)
-        return not self._has_long_name(value) and self._subvalidators[pointer].is_valid(value)
+        return not self._has_long_name(value) and _exactly(self._subvalidators[pointer].is_valid, value)
 
     def matches(self, pattern: str, name: str) -> bool:
         """Whether a name matches one of the `patternProperties` in `subschemas`."""
@@ -206,6 +219,14 @@ class CompiledSchema:
             message = message.replace(f'"{translated}"', f'"{original}"')
             message = message.replace(orjson.dumps(translated).decode(), orjson.dumps(original).decode())
         return _truncate(message)
+
+
+def _exactly(validate: Callable[[Any], T], value: Any) -> T:
+    """The validator refuses the numbers of `exact_json`. They are rare, so a value is converted only then."""
+    try:
+        return validate(value)
+    except ValueError:
+        return validate(exact_json.with_decimals(value))
 
 
 def _allow_system_attributes(schema: dict[str, Any], system: Collection[str]) -> set[str]:

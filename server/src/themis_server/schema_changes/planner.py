@@ -29,6 +29,7 @@ from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.interim import interim_schema
 from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
+from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _SYSTEM_COLLECTIONS: Final = (SEQUENCES, MIGRATIONS)
@@ -242,7 +243,8 @@ class Planner:
             return None
         present = [] if old is None or old is schema else [*required_attributes(old.schema), *old.primary_key]
         added = [name for name in (*required_attributes(schema.schema), *schema.primary_key) if name not in present]
-        return Backfill.of(schema.schema or {}, schema.generated, added, self._now_ms)
+        shape = exact_json.decode(schema.exact_schema) if schema.exact_schema else schema.schema or {}
+        return Backfill.of(shape, schema.generated, added, self._now_ms)
 
     def _kept_key(self, draft: _Draft, key: ForeignKeyRecord) -> list[ForeignKeyRecord]:
         if key.references not in self._dropped:  # which `_require_unneeded` refuses

@@ -8,12 +8,10 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Final
 
-import orjson
-
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.schemas import Schema
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.pages import Pair
 
 _GROUP_ROWS: Final = 50
@@ -39,6 +37,8 @@ async def doubtful(schema: Schema, rows: Sequence[Pair]) -> list[Pair]:
 def _violating(entities: Sequence[tuple[bytes, str, bytes]], schema: Schema) -> list[int]:
     found, end_s = list[int](), time.perf_counter() + _GROUP_S
     for at, (uuid, name, document) in enumerate(entities):
-        if time.perf_counter() > end_s or schema.violations(orjson.loads(document), uuid_from_bytes(uuid), name):
+        if time.perf_counter() > end_s or schema.violations(
+            exact_json.decode_value(document), uuid_from_bytes(uuid), name
+        ):
             found.append(at)
     return found

@@ -154,6 +154,11 @@ def rounded(value: T) -> T:
     return plain
 
 
+def with_decimals(value: Any) -> Any:
+    """Return a copy of a JSON value with a `Decimal` for each number that is no plain double."""
+    return msgspec.to_builtins(value, builtin_types=[Decimal], enc_hook=decimal_of)
+
+
 def decode_value(json: bytes) -> Any:
     """Decode JSON whose numbers are compared but not written: exact, but faster for leaving out trailing zeros."""
     return decode(json) if may_have_long_decimal(json) else orjson.loads(json)

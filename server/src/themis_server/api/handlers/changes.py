@@ -31,6 +31,7 @@ from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
+from themis_server.storage import exact_json
 
 STREAMS_MAX: Final = 256
 """Each stream holds one batch while its consumer is slow."""
@@ -211,6 +212,6 @@ def _condition(text: bytes, matching: ArrayMatching) -> tuple[ChangeTest | None,
     predicate = lru_cache(_PREDICATES_MAX)(partial(document_filters.as_predicate, conditions))
 
     def matches(collection: Collection, key: str, document: bytes) -> bool:
-        return predicate(query_collection(collection))({**orjson.loads(document), "_key": key})
+        return predicate(query_collection(collection))({**exact_json.decode_value(document), "_key": key})
 
     return matches if conditions else None, compares_containers(conditions)

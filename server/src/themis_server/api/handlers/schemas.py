@@ -121,7 +121,7 @@ class SchemaHandlers:
         if schema.sql_types.items() <= ({} if old is None else old.sql_types).items():
             return
         for uuid, stored in (await self._gateway.scanner.page(handle, None, _SAMPLED_ROWS)).entities:
-            for violation in schema.type_violations(orjson.loads(values.document_of(stored))):
+            for violation in schema.type_violations(exact_json.decode_value(values.document_of(stored))):
                 row = f"{handle.collection.name}/{values.name_of(stored) or uuid_from_bytes(uuid)}"
                 detail = f"{row} has a value of {violation.column} that does not fit its type: {violation.message}"
                 raise _invalid(detail, f"/schema/properties{violation.pointer}")

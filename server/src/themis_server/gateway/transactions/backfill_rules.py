@@ -9,8 +9,6 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final, TypeAlias
 
-import orjson
-
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.gateway.transactions.unique.claims import IndexClaims
@@ -19,7 +17,7 @@ from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.schema_changes import StagedSchema
 from themis_server.metadata.catalog.staged_schemas import Finding
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 
 Read: TypeAlias = Callable[[Sequence[bytes]], Awaitable[list[bytes | None]]]
 
@@ -43,7 +41,7 @@ class BackfillRules:
         """Return where the backfill of a document has an effect that is not reserved."""
         if not (self._claims or self._keys):
             return []
-        old, new, found = orjson.loads(document), orjson.loads(filled), list[Finding]()
+        old, new, found = exact_json.decode_value(document), exact_json.decode_value(filled), list[Finding]()
         for claims in self._claims:
             index, before, after = claims.index, claims.values_of(old), claims.values_of(new)
             is_distinct = index.backfill is not None and index.backfill.indexed(old, index.fields) is None
@@ -75,5 +73,7 @@ async def next_numbers(catalog: Catalog, namespace: str, staged: StagedSchema, r
     if not names or (collection := catalog.collections.get(namespace, {}).get(SEQUENCES)) is None:
         return dict.fromkeys(names, 1)
     found = await read([collection.id.to_bytes(4) + uuid_to_bytes(key_of(name).uuid) for name in names])
-    last = [None if stored is None else orjson.loads(values.document_of(stored)).get("value") for stored in found]
+    last = [
+        None if stored is None else exact_json.decode_value(values.document_of(stored)).get("value") for stored in found
+    ]
     return {name: value + 1 if isinstance(value, int) else 1 for name, value in zip(names, last, strict=True)}

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-import orjson
-
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
@@ -19,7 +17,7 @@ from themis_server.metadata.catalog.schema_changes import StagedSchema
 from themis_server.metadata.catalog.schemas import PRIMARY_KEY
 from themis_server.metadata.catalog.staged_schemas import Finding, Row, judge
 from themis_server.statemachine.command import Write, WriteOp
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 
 
 class StagedSchemaConstraint:
@@ -78,8 +76,8 @@ async def _check_default_parent(
     transaction: Transaction, key: ForeignKey, change: RowChange, document: bytes, filled: bytes
 ) -> ThemisServerError | None:
     """Check the reference that a document will get by its backfill, and lock that parent."""
-    child, parsed = violations.id_of(key.child_name, change.name, change.uuid), orjson.loads(filled)
-    if key.values(parsed) == key.values(orjson.loads(document)):
+    child, parsed = violations.id_of(key.child_name, change.name, change.uuid), exact_json.decode_value(filled)
+    if key.values(parsed) == key.values(exact_json.decode_value(document)):
         return None
     try:
         reference = key.reference(parsed)

@@ -32,6 +32,7 @@ from themis_server.schema.keys import (
     key_parts,
     key_text,
 )
+from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,253}")
@@ -97,7 +98,7 @@ class ForeignKey:
     def valid_reference(self, document: bytes | None) -> Reference | None:
         """Return what a child (JSON) refers to; None also if its fields can refer to nothing."""
         try:
-            return None if document is None else self.reference(orjson.loads(document))
+            return None if document is None else self.reference(exact_json.decode_value(document))
         except InvalidReference:
             return None
 
@@ -159,7 +160,7 @@ class ForeignKey:
         if not self.primary_key:
             return None
         try:
-            text = key_text(orjson.loads(document), self.primary_key)
+            text = key_text(exact_json.decode_value(document), self.primary_key)
         except InvalidPrimaryKey:
             return None
         key = key_of_text(text)
@@ -184,7 +185,7 @@ def _spellings(text: str, *, is_normalized: bool) -> set[Any]:
 
 
 def _shown(values: Sequence[Any]) -> str:
-    return ", ".join([orjson.dumps(value).decode() for value in values])[:_SHOWN_MAX]
+    return ", ".join([exact_json.encode(value).decode() for value in values])[:_SHOWN_MAX]
 
 
 @dataclass

@@ -15,7 +15,6 @@ from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import msgspec
-import orjson
 
 from themis_server._generated.names import Key
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -267,6 +266,7 @@ class Schema:
             asserts_formats=self.record.asserts_formats,
             system=EDGE_ENDPOINTS if self.is_edge_schema else (),
             deadline=self.deadline,
+            exact=self._exact_schema,
         )
 
     @cached_property
@@ -278,7 +278,11 @@ class Schema:
 
     @cached_property
     def _defaults(self) -> Defaults:
-        return Defaults(self._shape, exact_json.decode(self.record.exact_schema or "{}"))
+        return Defaults(self._shape, self._exact_schema)
+
+    @cached_property
+    def _exact_schema(self) -> dict[str, Any]:
+        return exact_json.decode_object((self.record.exact_schema or "{}").encode())
 
     def compile(self) -> None:
         """Compile the schema now; raises `InvalidSchema` with a pointer into the record."""
@@ -314,7 +318,7 @@ class Schema:
         Raises:
             TooLarge: the completed document would exceed `bytes_max`.
         """
-        given = orjson.loads(document)
+        given = exact_json.decode_value(document)
         if self.key_generators and (in_key := self._values_in_key(given, uuid, name)):
             if in_key.keys() & given.keys():
                 document = with_values(document, in_key)
@@ -332,11 +336,9 @@ class Schema:
             document = with_additions(document, given, parsed)
             if len(document) > bytes_max:
                 raise TooLarge
-            if self.record.exact_schema:
-                parsed = exact_json.rounded(parsed)
         casts, overflows = self._casts(document, parsed) if self.sql_types else ({}, [])
         if casts:
-            document, parsed = with_values(document, casts), parsed | exact_json.rounded(casts)
+            document, parsed = with_values(document, casts), parsed | casts
             if len(document) > bytes_max:
                 raise TooLarge
         if self.sequences and not self.sequences.keys() <= given.keys():
@@ -370,7 +372,7 @@ class Schema:
         """
         if name and self.sequences.keys() <= set(self.primary_key):
             return []
-        given = orjson.loads(document)
+        given = exact_json.decode_value(document)
         given |= self._values_in_key(given, uuid, name)
         if of_key := [attribute for attribute, _ in self.key_generators if given.get(attribute) is None]:
             return [attribute for attribute in of_key if attribute in self.sequences and not name]
@@ -392,27 +394,27 @@ class Schema:
         Raises:
             TooLarge: the defaults exceed `bytes_max`.
         """
-        merged = orjson.loads(result := patch.merge(stored, changes))
+        merged = exact_json.decode_value(result := patch.merge(stored, changes))
         filled = self._defaults.apply(merged, bytes_max)
         if filled is not merged:
-            given = orjson.loads(changes)
-            extended = extend_patch(given, orjson.loads(stored), filled)
+            given = exact_json.decode_value(changes)
+            extended = extend_patch(given, exact_json.decode_value(stored), filled)
             if extended != given:
                 changes = with_additions(changes, given, extended)
-                merged = orjson.loads(result := patch.merge(stored, changes))
+                merged = exact_json.decode_value(result := patch.merge(stored, changes))
         casts, overflows = self._casts(result, merged) if self.sql_types else ({}, [])
         if casts:
-            changes, merged = with_values(changes, casts), merged | exact_json.rounded(casts)
+            changes, merged = with_values(changes, casts), merged | casts
         violations = self.violations(merged, uuid) or overflows
         if b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
             return PreparedPatch(changes, violations)
         keys = [key for key in self.record.foreign_keys if key.on_delete == OnDelete.SET_NULL]
         references = {tuple(field.split(".")) for key in keys for field in key.fields}  # they stay cleared anyway
         nulls, violations = nulls_to_store(
-            [path for path in null_paths(orjson.loads(changes)) if path not in references],
+            [path for path in null_paths(exact_json.decode_value(changes)) if path not in references],
             self.record.generated | filled,
             violations,
-            lambda paths: self.violations(orjson.loads(splice(stored, changes, paths)), uuid) or overflows,
+            lambda paths: self.violations(exact_json.decode_value(splice(stored, changes, paths)), uuid) or overflows,
         )
         if not nulls:
             return PreparedPatch(changes, violations)
@@ -453,7 +455,7 @@ class Schema:
 
     def conforms(self, document: bytes, uuid: str) -> bool:
         """Whether a stored document has no violations."""
-        return not self.violations(orjson.loads(document), uuid)
+        return not self.violations(exact_json.decode_value(document), uuid)
 
     def _key_violations(
         self, document: Mapping[str, Any], uuid: str, known: set[str], name: str = ""
@@ -474,7 +476,7 @@ class Schema:
 
     def key(self, document: bytes) -> Key | None:
         """Return the key derived from a new document's primary key; None if there is none or it is incomplete."""
-        return self._key_of(orjson.loads(document)) if self.primary_key else None
+        return self._key_of(exact_json.decode_value(document)) if self.primary_key else None
 
     def _key_of(self, given: Mapping[str, Any]) -> Key | None:
         casts = cast_attributes(self.sql_types, given)

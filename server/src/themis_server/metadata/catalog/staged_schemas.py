@@ -6,14 +6,13 @@ from collections.abc import Mapping
 from functools import partial
 from typing import NamedTuple
 
-import orjson
-
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.schema_changes import ConstraintKind, StagedSchema
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.schema.backfill import Backfill
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.generated import with_values
+from themis_server.storage import exact_json
 from themis_server.worker.processes.offload import OffloadLimitError
 
 
@@ -55,7 +54,9 @@ def _judge(schema: Schema, row: Row, backfill: Backfill | None, numbers: Mapping
     (document, uuid, name), backfilled = row, None
     if schema.conforms(document, uuid):
         return Verdict([])
-    if backfill is not None and not schema.type_violations(orjson.loads(document)):  # indexes expect only additions
+    if backfill is not None and not schema.type_violations(
+        exact_json.decode_value(document)
+    ):  # indexes expect only additions
         if schema.sequences and (lacking := schema.lacking_numbers(document, uuid, name)):
             document = with_values(document, {one: numbers[schema.sequences[one]] for one in lacking})
         try:
@@ -65,7 +66,7 @@ def _judge(schema: Schema, row: Row, backfill: Backfill | None, numbers: Mapping
         document = backfilled = prepared.document
         if not prepared.violations:
             return Verdict([], backfilled)
-    shape, checks, key = schema.violations_by_kind(orjson.loads(document), uuid)
+    shape, checks, key = schema.violations_by_kind(exact_json.decode_value(document), uuid)
     findings = [Finding("schema", "", one.pointer, one.message) for one in shape[:1]]
     findings += [Finding("check", one.rule, one.pointer, one.message) for one in checks]
     return Verdict(findings + [Finding("primary_key", "", one.pointer, one.message) for one in key], backfilled)

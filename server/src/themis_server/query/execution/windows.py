@@ -19,6 +19,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.date_arithmetic import date_add, date_subtract
 from themis_server.query.run import Run
 from themis_server.query.values.calendar import parse_date
+from themis_server.query.values.numbers import ARITHMETIC, calculate
 
 UNBOUNDED: Final = "unbounded"
 _NUMBERS: Final = (int, float)
@@ -117,5 +118,5 @@ class _RangeFrame:
         if bound == 0:
             return key
         if not self._is_temporal:
-            return key + sign * bound  # type: ignore[no-any-return]
+            return calculate(ARITHMETIC.add if sign > 0 else ARITHMETIC.subtract, key, bound)
         return parse_date((date_subtract if sign < 0 else date_add)(self._run, key, bound))

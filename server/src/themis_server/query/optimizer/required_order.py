@@ -149,7 +149,7 @@ def distinct_fields(steps: Steps, at: int, scan: Scan) -> DistinctFields | None:
 
 
 def _needs_digits(steps: Steps, document: Variable) -> bool:
-    """Whether a decimal function gets a value from a document. Equal index entries may differ in their digits."""
+    """Whether a decimal function gets a value from a document. Equal index entries may differ in trailing zeros."""
     derived = {document.id}
     for step in steps:
         parts = list(nodes(step))

@@ -119,7 +119,7 @@ def _warns(node: Node) -> bool:
 
 
 def reads_digits(node: Node) -> bool:
-    """Whether a node itself tells apart numbers that are equal as doubles, and so in comparisons and indexes."""
+    """Whether a node itself tells apart equal numbers by their trailing zeros, which an index does not."""
     match node:
         case Call(name) | AggregateCall(_, name):
             return name in _DECIMAL_FUNCTIONS or name in _DYNAMIC_CALLS

@@ -14,8 +14,6 @@ from collections.abc import Awaitable, Mapping, Sequence
 from itertools import islice
 from typing import Final, TypeVar
 
-import orjson
-
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
@@ -35,7 +33,7 @@ from themis_server.gateway.transactions.transaction import Item, Retry, RowChang
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.statemachine.command import Write, WriteOp
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 
 _YIELD_EVERY: Final = 200
 
@@ -186,7 +184,7 @@ class _Enforcement:
             keys = self.keys.by_child.get(child.collection.id)
             if child.after is None or not keys:
                 continue
-            after = orjson.loads(child.after)
+            after = exact_json.decode_value(child.after)
             for key in keys:
                 try:
                     reference = key.reference(after)

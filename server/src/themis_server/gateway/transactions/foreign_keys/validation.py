@@ -14,7 +14,6 @@ from functools import partial
 from itertools import product
 from typing import Any, Final, NamedTuple
 
-import orjson
 from msgspec.structs import replace
 from tenacity import (
     stop_after_attempt,
@@ -42,7 +41,7 @@ from themis_server.shard.background.worklist import Worklist
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.protocol.wire import ReferenceReport
 from themis_server.shard.replica import Replica
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.placement import entity_placement
 
 _ENTITIES: Final = 200
@@ -288,8 +287,8 @@ class ReferenceValidator:
 
         `backfilled` has, by uuid, the documents to judge in place of the stored ones.
         """
-        read = {uuid: orjson.loads(values.document_of(stored)) for uuid, stored in pairs}
-        documents = read | {uuid: orjson.loads(document) for uuid, document in backfilled.items()}
+        read = {uuid: exact_json.decode_value(values.document_of(stored)) for uuid, stored in pairs}
+        documents = read | {uuid: exact_json.decode_value(document) for uuid, document in backfilled.items()}
         suspects: dict[bytes, list[ForeignKey]] = {}
         for key in keys:
             for uuid in await self._orphans(key, documents, proven):
@@ -300,7 +299,7 @@ class ReferenceValidator:
         prefix, violations = keys[0].child.to_bytes(4), dict[tuple[bytes, bytes], list[ForeignKey]]()
         async for child_key, stored in self._read([prefix + uuid for uuid in suspects]):
             if stored is not None:
-                uuid, current = child_key[4:], orjson.loads(values.document_of(stored))
+                uuid, current = child_key[4:], exact_json.decode_value(values.document_of(stored))
                 if violated := [key for key in suspects[uuid] if key.values(current) == key.values(read[uuid])]:
                     violations[uuid, stored] = list(dict.fromkeys(violated))
         return dict(sorted(violations.items()))
