@@ -301,3 +301,4 @@ nav:
       - 0065 A cluster starts with one shard, and splits by size and load: adr/0065-shards-follow-size-and-load.md
       - 0066 A standby site is part of the cluster: adr/0066-a-standby-is-part-of-the-cluster.md
       - 0067 Libraries do the plumbing: adr/0067-libraries-for-plumbing.md
+      - 0071 Every number is a decimal: adr/0071-numbers-are-decimals.md

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import http.client
-import json
 from collections.abc import Callable, Mapping
 from typing import Any, Final, NamedTuple
 from urllib.parse import quote, urlsplit
@@ -17,6 +16,7 @@ from tenacity import (
 )
 
 from robustness.model_based.data import NAMESPACE, Collection
+from robustness.model_based.model.values import from_json, to_json
 from robustness.model_based.oracle import shown
 
 COLLECTIONS: Final = f"/namespaces/{NAMESPACE}/collections"
@@ -68,12 +68,12 @@ def entity_path(collection: Collection, key: str) -> str:
 
 def _spelled(body: Any) -> str:
     """Return JSON in one of several spellings: documents are stored as sent, and some fast paths read those bytes."""
-    compact = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
+    compact = to_json(body, ensure_ascii=False, separators=(",", ":"))
     if len(compact) % 3 == 0 or len(compact) > _RESPELLED_MAX:
         return compact
     if len(compact) % 3 == 1:
-        return json.dumps(body, indent="\t", separators=(" ,", " : "))
-    return json.dumps(body).replace('"kind":', '"k\\u0069nd":').replace('"group":', '"\\u0067roup":')
+        return to_json(body, indent="\t", separators=(" ,", " : "))
+    return to_json(body).replace('"kind":', '"k\\u0069nd":').replace('"group":', '"\\u0067roup":')
 
 
 def resend(
@@ -99,7 +99,7 @@ def send(endpoint: str, request: Request, meanwhile: Callable[[], None] = lambda
         connection.request(request.method, request.path, body, headers)
         meanwhile()
         answer = connection.getresponse()
-        return Response(answer.status, json.loads(answer.read() or "null"), answer.getheader("ETag"))
+        return Response(answer.status, from_json(answer.read() or "null"), answer.getheader("ETag"))
     except (ConnectionError, http.client.HTTPException) as error:
         return Response(0, repr(error))
     except TimeoutError as error:

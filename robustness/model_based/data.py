@@ -6,6 +6,7 @@ import json
 import uuid
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from decimal import Decimal
 from random import Random
 from typing import Any, Final
 
@@ -27,6 +28,7 @@ _TEXTS: Final = (
 _LARGE_NUMBERS: Final = (
     *[base + step for base in (2**53, -(2**53), 1_700_000_000_000_000_000, 2**63) for step in (-2, -1, 0, 1, 2)],
     *(2.0**53, 2.0**53 + 2, 1.7e18, 2.0**63, -(2**63), 2**64 - 1, 2.0**64, 1e300, -1e300),
+    *map(Decimal, ("1.000000000000000001", "0.999999999999999999", "0.50000000000000000001", "9007199254740993.5")),
 )
 _SMALL_VALUES: Final[tuple[Any, ...]] = (None, True, False, 0, 1, 1.0, -0.0, -1, 2, 0.5, 1e-300, 255, 256, "", "a", "1")
 _COMPOUNDS: Final[tuple[Any, ...]] = (

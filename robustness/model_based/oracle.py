@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import json
 import math
 import unicodedata
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Any, Final, Protocol
 
 from robustness.model_based.model.constraints import UNIQUE, Violation
-from robustness.model_based.model.values import Key, identity, order_key
+from robustness.model_based.model.values import Key, identity, order_key, to_json
 
 _TOLERANCE: Final = 1e-6
 _SHOWN_MAX: Final = 1500
@@ -20,14 +20,16 @@ _REPORTED_MAX: Final = 256
 
 def shown(value: Any) -> str:
     """Return a value as JSON, truncated for display."""
-    text = json.dumps(value, ensure_ascii=False)
+    text = to_json(value, ensure_ascii=False)
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]} ... ({len(text)} characters)"
 
 
 def is_reported_as(value: Key, reported: Sequence[Any]) -> bool:
-    """Whether an error has the fields of a value, given by their `order_key`; it cuts long strings."""
+    """Whether an error has the fields of a value, given by their `order_key`; it cuts long strings, and quotes decimals."""
     return len(value) == len(reported) and all(
-        order_key(part) == key or (_is_cut(part) and str(key[-1]).startswith(part.removesuffix("...")))
+        order_key(part) == key
+        or (isinstance(key[-1], Decimal) and part == f"{key[-1]:f}")
+        or (_is_cut(part) and str(key[-1]).startswith(part.removesuffix("...")))
         for key, part in zip(value, reported, strict=True)
     )
 

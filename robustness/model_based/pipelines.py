@@ -20,7 +20,7 @@ _ROWS_MAX: Final = 4000
 """How many rows a query and its subqueries may go through, by a rough estimate; the model is slow."""
 _FEW: Final = 12
 _SAME_FOR_EQUAL_VALUES: Final = ("COUNT", "MIN", "MAX", "COUNT_DISTINCT", "SORTED_UNIQUE")
-"""A group may be shown by any of its equal values, such as 2^53 and 2.0^53, whose sums differ."""
+"""A group may be shown by any of its equal values, such as 2^53 and 2.0^53, whose means may differ."""
 
 
 def pipeline(build: Builder) -> Query:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
@@ -17,7 +16,7 @@ from robustness.model_based.data import Collection, Index, vertex_ids
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.draft import Draft, Edits
 from robustness.model_based.model.expressions import index_text, literal
-from robustness.model_based.model.values import Document, identity
+from robustness.model_based.model.values import Document, identity, to_json
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
 from robustness.model_based.parts import OversizedWrite
@@ -39,7 +38,7 @@ class Mismatch(Exception):
 
     def __init__(self, problem: str, request: Request, answer: Any, expected: Any) -> None:
         body = dict(request.body) if isinstance(request.body, dict) else {}
-        lines = [problem, f"  request:  {request.method} {request.path} {json.dumps(dict(request.headers))}"]
+        lines = [problem, f"  request:  {request.method} {request.path} {to_json(dict(request.headers))}"]
         if "query" in body:
             lines.append(f"  query:    {body.pop('query')}")
         lines += [f"  body:     {shown(body)}", f"  server:   {shown(answer)}", f"  model:    {shown(expected)}"]
@@ -89,7 +88,7 @@ class Session:
             except _CursorLost:
                 self.counts["cursors lost in a crash"] += 1
                 return
-            if (text := json.dumps(rows)) != accepted:  # Large answers take long to judge.
+            if (text := to_json(rows)) != accepted:  # Large answers take long to judge.
                 judge(request, rows, expected)
                 accepted = text
             extra = last.get("extra", {})

@@ -107,7 +107,7 @@ class ForeignKey:
             return end if end.partition("/")[0] in self.parents else INVALID
         if None in values:
             return None
-        parts = [str(int(value)) if is_number(value) and value % 1 == 0 else value for value in values]
+        parts = [str(int(value)) if is_number(value) and value == int(value) else value for value in values]
         if not all(isinstance(part, str) for part in parts) or parts == [""]:
             return INVALID
         return f"{self.parents[0]}/{unicodedata.normalize('NFC', ','.join(parts))}"

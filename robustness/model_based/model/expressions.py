@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
-import json
 import operator
 import re
 from collections.abc import Callable, Mapping, Sequence
 from enum import Flag, auto
 from typing import Any, Final, NamedTuple
 
-from robustness.model_based.model.values import Key, calculated, is_true, order_key, reference_key, type_name
+from robustness.model_based.model.values import (
+    Key,
+    calculated,
+    is_true,
+    order_key,
+    reference_key,
+    to_json,
+    type_name,
+)
 
 Row = Mapping[str, Any]
 """The values of the variables, by name."""
@@ -78,7 +85,7 @@ def _key_for(left: Source, right: Source) -> Callable[[Any], Key]:
 def literal(value: Any) -> Expression:
     """A value that is written into the text."""
     return Expression(
-        json.dumps(value, ensure_ascii=False), lambda _: value, Source.ORDINARY if value is None else Source.CONSTANT
+        to_json(value, ensure_ascii=False), lambda _: value, Source.ORDINARY if value is None else Source.CONSTANT
     )
 
 

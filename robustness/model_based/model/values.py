@@ -1,22 +1,46 @@
-"""The order, equality and arithmetic of JSON values in AQL."""
+"""The order, equality and arithmetic of JSON values in AQL. A number that a double would round is a `Decimal`."""
 
 from __future__ import annotations
 
+import json
 import math
 import re
 import unicodedata
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
-from fractions import Fraction
+from decimal import Context, Decimal, localcontext
 from typing import Any, Final
 
 Document = dict[str, Any]
 Key = tuple[Any, ...]
 
 _NULL: Final = (0,)
-_SCALAR_RANKS: Final[Mapping[type, int]] = {bool: 1, int: 2, float: 2, str: 3}
+_SCALAR_RANKS: Final[Mapping[type, int]] = {bool: 1, int: 2, float: 2, Decimal: 2, str: 3}
 _TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([T ]\d\d:[\d:.]+(Z|[+-][\d:]+)?)?")
 _INTEGERS: Final = range(-(2**63), 2**64)
+_PLACES_MAX: Final = 300
+_EXACT: Final = Context(2000)
+_MARKED: Final = re.compile(r'"<decimal ([^"]*)>"')
+
+
+def to_json(value: Any, **options: Any) -> str:
+    """Return `json.dumps`, with decimals as numbers."""
+    return _MARKED.sub(r"\1", json.dumps(value, default=lambda number: f"<decimal {number:e}>", **options))
+
+
+def from_json(text: str | bytes) -> Any:
+    """Return `json.loads`, with all digits."""
+    return json.loads(text, parse_float=_parse_fraction)
+
+
+def _parse_fraction(text: str) -> float | Decimal:
+    double, number = float(text), Decimal(text)
+    return double if _exact(double) == number or repr(double).replace("+", "") == text.replace("+", "") else number
+
+
+def _exact(number: float | Decimal) -> Decimal:
+    """A double stands for the digits that it is printed with, or for the large integer that it is."""
+    return Decimal(repr(number) if isinstance(number, float) and not 2**53 <= abs(number) <= 2**64 else number)
 
 
 def order_key(value: Any) -> Key:
@@ -26,7 +50,7 @@ def order_key(value: Any) -> Key:
     if isinstance(value, str) and _TIME.fullmatch(value):
         return (3, _in_utc(value))
     if rank := _SCALAR_RANKS.get(type(value)):
-        return (rank, value)
+        return (rank, _exact(value) if isinstance(value, float) else value)
     if isinstance(value, list):
         members = [order_key(member) for member in value]
         while members and members[-1] == _NULL:
@@ -45,7 +69,7 @@ def _in_utc(time: str) -> str:
 
 def reference_key(value: Any) -> Key:
     """Like `order_key`, but the same for the spellings of one key: 7 and "7", or a name in any Unicode form."""
-    if is_number(value) and value % 1 == 0:
+    if is_number(value) and value == int(value):
         value = str(int(value))
     return order_key(unicodedata.normalize("NFC", value) if isinstance(value, str) else value)
 
@@ -66,7 +90,7 @@ def is_true(value: Any) -> bool:
 
 def is_number(value: Any) -> bool:
     """Whether a value is a number, which a boolean is not."""
-    return type(value) in (int, float)
+    return type(value) in (int, float, Decimal)
 
 
 def type_name(value: Any) -> str:
@@ -94,31 +118,34 @@ def merged(old: Mapping[str, Any], patch: Mapping[str, Any], *, keep_null: bool,
     return new
 
 
-def calculated(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> int | float | None:
-    """Return the result of + - or * on numbers or null; an integer that no document can hold is a float."""
-    result: int | float = operation(left or 0, right or 0)
-    if isinstance(result, int):
-        return int(result) if result in _INTEGERS else float(result)
-    return result if math.isfinite(result) else None
+def calculated(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> float | Decimal | None:
+    """Return the result of + - or * on numbers or null."""
+    with localcontext(_EXACT):
+        return _result(operation(_exact(left or 0), _exact(right or 0)))
 
 
-def _exact_sum(values: Sequence[Any]) -> int | float | None:
+def _result(number: Decimal) -> float | Decimal | None:
+    if number.adjusted() >= _PLACES_MAX or int(_EXACT.normalize(number).as_tuple().exponent) < -_PLACES_MAX:
+        return float(number) if math.isfinite(number) else None
+    if number == int(number) and int(number) in _INTEGERS:
+        return int(number)
+    return float(number) if _exact(float(number)) == number else number
+
+
+def _sum(values: Sequence[Any]) -> float | Decimal | None:
     present = [value for value in values if value is not None]
     if not values or not all(map(is_number, present)):
         return None
-    if any(isinstance(value, float) for value in present):
-        return float(sum(map(Fraction, present)))
-    return int(sum(present))
-
-
-def _sum(values: Sequence[Any]) -> int | float | None:
-    total = _exact_sum(values)
-    return float(total) if isinstance(total, int) and total not in _INTEGERS else total
+    with localcontext(_EXACT):
+        return _result(sum(map(_exact, present), Decimal()))
 
 
 def _average(values: Sequence[Any]) -> float | None:
-    total, count = _exact_sum(values), sum(map(is_number, values))
-    return total / count if total is not None and count else None
+    total, count = _sum(values), sum(map(is_number, values))
+    if total is None or not count:
+        return None
+    is_integer = all(isinstance(value, int | None) for value in values) and isinstance(total, int)
+    return (int(total) if is_integer else float(total)) / count
 
 
 AGGREGATES: Final[Mapping[str, Callable[[Sequence[Any]], Any]]] = {

@@ -99,7 +99,7 @@ POSTGRES_TYPES = [
     ColumnType("fraction", "float8", DOUBLES, double),
     ColumnType("price", "numeric(12,2)", DECIMALS, decimal),
     ColumnType("any_number", "numeric", DECIMALS, decimal),
-    ColumnType("long_number", "numeric", LONG_DECIMALS, named=BOTH),
+    ColumnType("long_number", "numeric", LONG_DECIMALS),
     ColumnType("cash", "money", DECIMALS, decimal),
     ColumnType("words", "text", TEXTS, text),
     ColumnType("limited", "varchar(700)", TEXTS, text),
@@ -191,7 +191,7 @@ def bson_number(value: object) -> object:
 MONGO_TYPES = [
     ColumnType("instant", "", INSTANTS, instant),
     ColumnType("price", "", DECIMALS, decimal, bind=bson_number),
-    ColumnType("long_number", "", LONG_DECIMALS, named=BOTH, bind=bson_number),
+    ColumnType("long_number", "", LONG_DECIMALS, bind=bson_number),
     ColumnType("any_number", "", [1, 1.0, 1.5, 2**53 + 1, float(2**53)], integer),
     ColumnType("both_fractions", "", [0.1, Decimal("0.1"), 2], named=BOTH, bind=bson_number),
     ColumnType("flag", "", [True, False]),

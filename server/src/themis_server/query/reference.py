@@ -264,9 +264,8 @@ on the order of a numeric string and a number [fails](../develop/aql-writes.md#n
 Strings compare by code point, and [times by time](../develop/data-types.md#datetimes). `-` reads a time as
 milliseconds since 1970.
 
-Integers are exact from -2^63 to 2^64-1, as in documents; beyond that they are floats. A number that is only
-moved keeps its digits. Operators treat fractions as doubles; the `DECIMAL_` functions
-[are exact](../develop/data-types.md#decimals).
+Numbers are [exact](../develop/data-types.md#decimals) in comparisons, `+`, `-`, `*`, `%` and `SUM`: `0.1 + 0.2` is
+`0.3`. `/` gives a double.
 
 `a[* FILTER CURRENT > 1 LIMIT 2 RETURN CURRENT * 10]` filters and maps an array; `a[**]` flattens it by one level.
 `a[? ALL FILTER CURRENT > 1]` tests whether the elements satisfy a condition.

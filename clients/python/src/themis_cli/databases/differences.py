@@ -18,8 +18,7 @@ class Difference(StrEnum):
     PADDING = "text is stored without its padding, so compare it with values that have no trailing spaces"
     COLLATION = "text sorts by code point, not by its collation; sort by COLLATION_KEY(text, locale)"
     ENUM = "labels sort as text, not in the order of their enum; sort by POSITION(labels, value, true)"
-    DIGITS = "numbers with more than 15 digits are kept, but compare as doubles; the DECIMAL_ functions are exact"
-    DECIMALS_AND_DOUBLES = "a decimal equals the double that is nearest to it"
+    DECIMALS_AND_DOUBLES = "a double equals the decimal that it is printed as"
     NOT_FINITE = "NaN, infinities and numbers beyond the range of a double become strings"
     BYTES = "binary data becomes base64, which does not sort by its bytes"
     NESTED = (
@@ -34,7 +33,7 @@ class UniqueDifference(StrEnum):
 
     CASE = "it folds the case of all Unicode letters and nothing else, which the source may do differently"
     PADDING = "trailing spaces of new values count"
-    DOUBLES = "decimals compare as doubles"
+    DECIMALS_AND_DOUBLES = "a double equals the decimal that it is printed as"
     PRECISION = "new values are not rounded to their type"
     SPELLING = "two spellings of one value are distinct"
     NESTED = "null attributes, the order of attributes and trailing nulls of arrays do not count"

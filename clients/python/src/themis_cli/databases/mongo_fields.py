@@ -11,7 +11,6 @@ from themis_cli.databases.differences import Difference, difference_notes
 __all__ = ["MongoFields"]
 
 _FIELDS_MAX: Final = 1000
-_DOUBLE_DIGITS: Final = 15
 _MILLISECONDS: Final = range(-62_135_596_800_000, 253_402_300_800_000)
 """From the year 1 to 9999."""
 _UUID_SUBTYPES: Final = (3, 4)
@@ -84,9 +83,8 @@ def _difference(kind: str, value: Any) -> Difference | None:
         return None if int(value) in _MILLISECONDS else Difference.FAR_YEARS
     if kind == "Decimal128":
         number = value.to_decimal()
-        if not number.is_finite() or math.isinf(float(number)) or bool(number) != bool(float(number)):
-            return Difference.NOT_FINITE
-        return Difference.DIGITS if len(bytes(number.as_tuple().digits).rstrip(b"\0")) > _DOUBLE_DIGITS else None
+        is_beyond = not number.is_finite() or math.isinf(float(number)) or bool(number) != bool(float(number))
+        return Difference.NOT_FINITE if is_beyond else None
     if kind in ("bytes", "Binary"):
         return None if getattr(value, "subtype", 0) in _UUID_SUBTYPES else Difference.BYTES
     return Difference.AS_TEXT

@@ -129,8 +129,8 @@ class MongoIndexes:
             yield UniqueDifference.ONLY_ARRAYS if "[*]" in path else UniqueDifference.NEW_ARRAYS
             if "dict" in types:
                 yield UniqueDifference.NESTED
-            if "Decimal128" in types:
-                yield UniqueDifference.DOUBLES
+            if types >= {"Decimal128", "float"}:
+                yield UniqueDifference.DECIMALS_AND_DOUBLES
             if self._fields.is_mixed(field):
                 yield UniqueDifference.MIXED_TYPES
 

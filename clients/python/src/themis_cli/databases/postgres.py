@@ -173,7 +173,7 @@ class _Snapshot:
             Difference.DURATION_TEXT in findings or self._options.has_text_intervals or self._options.has_nine_digits
         ):
             relation.types[row.name] = self._types.resolve(row.type, row.modifier, text_intervals=True)
-            findings = (findings | {Difference.DURATION_TEXT}) - {Difference.DIGITS, Difference.MONTHS}
+            findings = (findings | {Difference.DURATION_TEXT}) - {Difference.MONTHS}
         type_, domains = relation.types[row.name], self._types.domains(row.type)
         column = relation.table.columns[row.name] = Column(
             row.name,

@@ -31,18 +31,8 @@ def _tests(column: str, type_: ValueType) -> Iterator[tuple[Difference, str]]:
     if type_.name == "interval":
         yield Difference.DURATION_TEXT, f"NOT isfinite({column})"
         yield Difference.MONTHS, f"{column}::text ~ '{MONTHS}'"
-        yield Difference.DIGITS, f"CASE WHEN isfinite({column}) THEN {_is_long(f'extract(epoch FROM {column})')} END"
-    if type_.name in ("numeric", "money"):
-        yield Difference.DIGITS, _is_long(column)
     # PostgreSQL sorts NaN above infinity.
     if type_.name == "numeric":
         yield Difference.NOT_FINITE, f"{column} <> 0 AND abs({column}) NOT BETWEEN 5e-324 AND 1.7976931348623157e308"
     elif type_.name in ("float4", "float8"):
         yield Difference.NOT_FINITE, f"abs({column}) >= 'Infinity'"
-
-
-def _is_long(number: str) -> str:
-    """The condition that a number has more than 15 significant digits, and is not written as an exact integer."""
-    text = f"{number}::numeric::text"
-    digits = f"length(btrim(translate({text}, '-.', ''), '0'))"
-    return f"length({text}) > 15 AND {text} !~ '^-?[0-9]{{1,18}}$' AND {digits} > 15"

@@ -52,12 +52,10 @@ def calculate(operator: DecimalOperator, left: float, right: float) -> int | flo
 
 def number_of(exact: Decimal) -> int | float:
     """Return a decimal as a number with its places. Beyond `PLACES_MAX` that is the nearest double, or infinite."""
-    if (
-        exact.is_infinite()
-        or exact.adjusted() >= PLACES_MAX
-        or (exponent := int(exact.as_tuple().exponent)) < -PLACES_MAX
-    ):
+    if exact.is_infinite() or (exact and exact.adjusted() >= PLACES_MAX):
         return float(exact)
+    if (exponent := int(exact.as_tuple().exponent)) < -PLACES_MAX:
+        return float(exact) if (shorter := ARITHMETIC.normalize(exact)).same_quantum(exact) else number_of(shorter)
     if exponent >= 0 and exact.adjusted() in POSITIONAL:
         return whole_number(int(exact))
     if exponent >= 0:
