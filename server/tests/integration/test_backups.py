@@ -249,6 +249,10 @@ def test_a_mistyped_folder_a_second_history_or_an_empty_backup_is_an_error(
     deleted = admin.json(None, "delete", folder, "--history", *empty["histories"], "--yes")
     assert [row["id"] for row in deleted["items"]] == [empty["id"]]
     assert admin.json(target, "restore", folder)["id"] == shop["id"]
+    ids = [row["id"] for row in admin.json(None, "list", folder)["items"]]
+    deleted = admin.json(None, "delete", folder, "--backup", ids[1], "--yes")
+    assert [row["id"] for row in deleted["items"]] == ids[1:]
+    assert [row["state"] for row in admin.json(None, "verify", folder)["items"]] == ["intact"]
 
 
 def _contains(found: Any, expected: Any) -> bool:

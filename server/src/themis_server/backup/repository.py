@@ -4,6 +4,7 @@ manifests/ID            written last
 data/ID/NUMBER          the definitions and the chunks
 data/ID/incomplete      exists while the backup is written or deleted, which tells that from a lost manifest
 data/ID/complete        overrides `incomplete` where that cannot be deleted
+scheduled/ID            exists if a schedule took it, and so may expire it
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ TRANSFERS: Final = 4
 """Files read or written at a time."""
 _INCOMPLETE: Final = "incomplete"
 _COMPLETE: Final = "complete"
+_SCHEDULED: Final = "scheduled"
 _SAMPLE: Final = 4
 
 T = TypeVar("T")
@@ -61,6 +63,11 @@ def marker_path(backup: BackupId | str) -> str:
     return f"data/{backup}/{_INCOMPLETE}"
 
 
+def scheduled_path(backup: BackupId | str) -> str:
+    """Return the path of the mark of a scheduled backup. It is no part of the manifest, which may be unreadable."""
+    return f"{_SCHEDULED}/{backup}"
+
+
 def _sample(items: Sequence[T]) -> list[T]:
     return random.sample(items, min(len(items), _SAMPLE))
 
@@ -92,6 +99,10 @@ class Repository:
             elif names:
                 incomplete.append(backup)
         return sorted(finished), incomplete
+
+    def scheduled(self) -> set[BackupId]:
+        """Return the backups that a schedule has begun. Release 0.7 did not mark them."""
+        return self._ids(_SCHEDULED)
 
     def _ids(self, folder: str) -> set[BackupId]:
         return set(filter(None, map(BackupId.parse, self.storage.names(folder))))
@@ -202,6 +213,7 @@ class Repository:
         for name in self.storage.names(f"data/{backup}"):
             if name != _INCOMPLETE:
                 self.storage.delete(f"data/{backup}/{name}")
+        self.storage.delete(scheduled_path(backup))
         self.storage.delete(marker_path(backup))
 
     def checked_parent(self, backup: BackupId) -> Manifest:

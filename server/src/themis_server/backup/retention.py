@@ -1,12 +1,13 @@
 """Expires the backups that a cluster's schedule no longer needs. Calls block.
 
-Only ancestors of the cluster's newest backup are ever deleted. Any other backup may be the last copy of its data.
+Only scheduled ancestors of the cluster's newest backup are ever deleted, and none that another backup builds on. Any
+other backup may be the last copy of its data.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import Final
 
 from themis_server.backup.errors import BackupKeyError, DamagedBackupError
@@ -28,7 +29,7 @@ class Retention:
         """Of the ends of chains that the lineage does not name, so that their manifests are read only once."""
 
     def expire(self, repository: Repository, newest: Manifest) -> list[BackupId]:
-        """Delete whole chains and the remains of interrupted backups, and return them; raises `BackupError`."""
+        """Delete the ends of chains and the remains of interrupted backups, and return them; raises `BackupError`."""
         finished, incomplete = repository.survey()
         ends = [chain[-1] for chain in by_chain(finished).values()]
         self._origins = {
@@ -41,10 +42,13 @@ class Retention:
         history = in_order([backup for backup in finished if backup.chain in own], newest.lineage, head)
         unneeded = own - {backup.chain for backup in self._needed(history)}
         unneeded -= {backup.chain for backup in history if not self._is_old(backup, head)}
-        expired = [backup for backup in finished if backup.chain in unneeded]
+        scheduled, chains = repository.scheduled(), by_chain(finished)
+        expired = sorted(
+            [one for name in unneeded for one in takewhile(scheduled.__contains__, reversed(chains[name]))]
+        )
         expired += [
             backup
-            for backup in incomplete
+            for backup in sorted(scheduled.intersection(incomplete))
             if self._is_old(backup, head) and (backup.chain in unneeded or is_ancestor(backup, None, newest))
         ]
         repository.delete(expired)

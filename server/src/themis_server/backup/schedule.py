@@ -316,7 +316,7 @@ class BackupSchedule:
         return manifest
 
     async def _write(self, repository: Repository, basis: Basis | None, execution: Execution) -> Manifest:
-        writer = BackupWriter(repository)
+        writer = BackupWriter(repository, is_scheduled=True)
         captured = capture(self._gateway, self._store, self._clock, basis)
         try:
             async with aclosing(reported(captured, execution, has_basis=basis is not None)) as frames:

@@ -18,14 +18,15 @@ from themis_server.backup.manifest import (
     add_header,
     encode_manifest,
 )
-from themis_server.backup.repository import TRANSFERS, Repository, file_path, manifest_path, marker_path
+from themis_server.backup.repository import TRANSFERS, Repository, file_path, manifest_path, marker_path, scheduled_path
 from themis_server.backup.stream import Begin, Content, End, Failure, Frame
 
 
 class BackupWriter:
     """Call `add` with every frame, then `result`; and `close` in any case. The first two raise `BackupError`."""
 
-    def __init__(self, repository: Repository) -> None:
+    def __init__(self, repository: Repository, *, is_scheduled: bool = False) -> None:
+        self._is_scheduled = is_scheduled
         self._repository = repository
         self._storage = repository.storage
         self._cipher = BackupCipher(repository.keys[0]) if repository.keys else None
@@ -51,6 +52,8 @@ class BackupWriter:
                     raise BackupError(f"the backup id {frame.id[:64]!r} is invalid or taken; run the backup again")
                 self._id = frame.id
                 self._storage.write(marker_path(frame.id), b"")
+                if self._is_scheduled:
+                    self._storage.write(scheduled_path(frame.id), b"")
             case Content():
                 self._files.add(frame.file)
                 self._pending.append(self._pool.submit(self._write, frame))

@@ -32,7 +32,7 @@ class Backup(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             ge=0,
             le=36_600 * _DAY_S,
-            description="How far back a restore can go. Older backups of this cluster are deleted; 0 keeps all.",
+            description="How far back a restore can go. Older scheduled backups are deleted; 0 keeps all.",
         ),
     ] = 7 * _DAY_S
     key_file: Annotated[

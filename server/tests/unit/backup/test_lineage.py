@@ -62,14 +62,14 @@ async def _chosen(node: InProcess, repository: Repository, **flags: object) -> B
 
 async def _increment(node: InProcess, repository: Repository) -> Manifest:
     chain = chain_to_continue(repository.finished(), (await load_lineage(node.store)).lineage.ends)
-    return await back_up(node, repository, repository.manifest(chain[-1]) if chain else None)
+    return await back_up(node, repository, repository.manifest(chain[-1]) if chain else None, is_scheduled=True)
 
 
 async def _without_lineage(node: InProcess, repository: Repository) -> Manifest:
     """Take a full backup as release 0.4 did."""
     *frames, end = await frames_of(node)
     await node.store.delete("/backups/lineage")
-    return store(repository, [*frames, End(replace(end.manifest, lineage=None))])
+    return store(repository, [*frames, End(replace(end.manifest, lineage=None))], is_scheduled=True)
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -182,9 +182,12 @@ async def test_expiry_takes_all_of_the_clusters_own_and_nothing_else(
 
     async def leave_backups(node: InProcess) -> list[BackupId]:
         await put(node, 1)
-        taken = [await _without_lineage(node, repository), await back_up(node, new_key), await back_up(node, old_key)]
+        taken = [
+            await _without_lineage(node, repository),
+            *[await back_up(node, one, is_scheduled=True) for one in (new_key, old_key)],
+        ]
         begin, *_, end = await frames_of(node)
-        BackupWriter(new_key).add(begin)
+        BackupWriter(new_key, is_scheduled=True).add(begin)
         return _ids(*taken, end.manifest)
 
     async with InProcess() as other, InProcess() as node:
@@ -204,7 +207,7 @@ async def test_a_wrong_clock_expires_nothing_early_and_its_backup_expires_too(
         for day in range(16):
             error = days if day == 3 else 0
             _shift(node, 1 + error)
-            taken.append(await back_up(node, repository))
+            taken.append(await back_up(node, repository, is_scheduled=True))
             _shift(node, -error)
             retention.expire(repository, taken[-1])
             assert set(_ids(*taken[-8:])) <= set(repository.finished())

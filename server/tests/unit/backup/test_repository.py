@@ -35,9 +35,9 @@ def repository(tmp_path: Path, request: pytest.FixtureRequest) -> Repository:
     return open_repository(str(tmp_path), request.param)
 
 
-async def _next(node: InProcess, repository: Repository, previous: Manifest | None = None) -> Manifest:
+async def _next(node: InProcess, repository: Repository, previous: Manifest | None = None, **marks: bool) -> Manifest:
     await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in range(12)], None)
-    return await back_up(node, repository, previous)
+    return await back_up(node, repository, previous, **marks)
 
 
 def _files(folder: Path) -> dict[Path, bytes]:
@@ -171,12 +171,12 @@ async def test_expiry_keeps_what_any_time_since_the_limit_needs(tmp_path: Path) 
         repository, manifest, taken = open_repository(str(tmp_path / str(limit))), None, []
         async with InProcess() as node:
             for is_full in (True, False, False, True, False, True):
-                manifest = await _next(node, repository, None if is_full else manifest)
+                manifest = await _next(node, repository, None if is_full else manifest, is_scheduled=True)
                 taken.append(id_of(manifest))
         assert Retention(5 - limit, 1).expire(repository, manifest) == taken[:expected]
         assert repository.survey() == (taken[expected:], [])
         assert not any(verify_backups(repository, repository.finished()).values())
-        assert len(repository.storage.names("data")) == len(taken) - expected
+        assert len(repository.storage.names("data")) == len(repository.scheduled()) == len(taken) - expected
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from server.tests.unit.backup.transfer import back_up
 from server.tests.unit.inprocess import InProcess
 from server.tests.unit.inprocess_cluster import put
 from themis_server.backup.repository import open_repository
@@ -21,6 +22,7 @@ from themis_server.backup.schedule import (
     schedule_state,
 )
 from themis_server.backup.stream import End
+from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
@@ -52,6 +54,26 @@ async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_
     }
     assert kept == {300: True, 400: False, 500: False, 600: True, 700: False, 800: False}
     assert len(repository.finished()) == len(kept)
+
+
+@pytest.mark.medium
+async def test_manual_backups_and_what_they_build_on_never_expire(tmp_path: Path) -> None:
+    repository, kept = open_repository(str(tmp_path)), []
+    async with InProcess() as node:
+        schedule, _ = _schedule(node, tmp_path)
+        await put(node, 0)
+        kept.append((await back_up(node, repository)).backup_id)  # the schedule continues its chain
+        for number in range(1, 16):
+            await put(node, number)
+            node.clock.advance(100)
+            await schedule.run_once()
+            if number == 4:
+                manual = await back_up(node, repository, repository.manifest(repository.finished()[-1]))
+                kept += sorted([one.backup_id for one in repository.chain(manual.backup_id)])
+    old = [one for one in repository.finished() if one.created_ms < node.clock.unix_ms() - 700_000]
+
+    assert (old, len(kept)) == (kept, 4)
+    assert not any(verify_backups(repository, kept).values())
 
 
 async def test_a_request_brings_one_backup_forward(tmp_path: Path) -> None:

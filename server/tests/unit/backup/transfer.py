@@ -29,17 +29,19 @@ async def frames_of(node: InProcess, previous: Manifest | None = None) -> list[F
     return [frame async for frame in capture(node.gateway, node.store, node.clock, basis, CHUNK_BYTES)]
 
 
-def store(repository: Repository, frames: list[Frame]) -> Manifest:
+def store(repository: Repository, frames: list[Frame], *, is_scheduled: bool = False) -> Manifest:
     """Write a backup."""
-    with closing(BackupWriter(repository)) as writer:
+    with closing(BackupWriter(repository, is_scheduled=is_scheduled)) as writer:
         for frame in frames:
             writer.add(frame)
         return writer.result()
 
 
-async def back_up(node: InProcess, repository: Repository, previous: Manifest | None = None) -> Manifest:
+async def back_up(
+    node: InProcess, repository: Repository, previous: Manifest | None = None, *, is_scheduled: bool = False
+) -> Manifest:
     """Take a backup and write it."""
-    return store(repository, await frames_of(node, previous))
+    return store(repository, await frames_of(node, previous), is_scheduled=is_scheduled)
 
 
 async def why_full(node: InProcess, previous: Manifest) -> str:

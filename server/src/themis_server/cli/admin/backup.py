@@ -163,14 +163,20 @@ def list_backups(options: argparse.Namespace) -> int:
 
 
 def delete(options: argparse.Namespace) -> int:
-    """Delete the backups that belong to one history and to no other."""
+    """Delete a backup and those that build on it, or the backups that belong to one history and to no other."""
     repository = open_repository(options.destination, load_keys(options))
-    histories = find_histories(repository, _candidates(repository, None))
-    history = named_history(histories, options.history)
-    backups = set(history.backups).difference(*[other.backups for other in histories if other is not history])
-    confirm(options, f"Delete {len(backups):,} backups of history {history.name}, the last being {history.head}?")
+    if options.backup is not None:
+        (first,) = _candidates(repository, options.backup)
+        backups = [one for one in repository.finished() if one.chain == first.chain and one >= first]
+        confirm(options, f"Delete {first}, and {len(backups) - 1:,} backups that build on it?")
+    else:
+        histories = find_histories(repository, _candidates(repository, None))
+        history = named_history(histories, options.history)
+        shared = {backup for other in histories if other is not history for backup in other.backups}
+        backups = [backup for backup in history.backups if backup not in shared]
+        confirm(options, f"Delete {len(backups):,} backups of history {history.name}, the last being {history.head}?")
     repository.delete(backups)
-    items = [_row(backup, "deleted") for backup in history.backups if backup in backups]
+    items = [_row(backup, "deleted") for backup in backups]
     _print(options, {"items": items}, items)
     return 0
 

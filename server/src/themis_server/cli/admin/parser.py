@@ -350,10 +350,12 @@ def _add_backups(commands: _Actions) -> None:
     listing = add_offline("list", "list the backups at a destination", backup.list_backups)
     verify = add_offline("verify", "check every file of the backups at a destination", backup.verify)
     restore = _add_api_command(actions, "restore", "restore a backup, or resume its restore", backup.restore)
-    delete = add_yes_flag(add_offline("delete", "delete the backups of one history", backup.delete))
-    for command in (delete, restore):
+    delete = add_yes_flag(add_offline("delete", "delete a backup, or those of one history", backup.delete))
+    doomed = delete.add_mutually_exclusive_group(required=True)
+    doomed.add_argument("--backup", metavar="ID", help="delete this backup and those that build on it")
+    for flags in (doomed, restore):
         summary = "a history as `list` names it, or the id of its cluster"
-        command.add_argument("--history", metavar="NAME", required=command is delete, help=summary)
+        flags.add_argument("--history", metavar="NAME", help=summary)
     for command in (create, listing, verify, restore, delete):
         command.add_argument("destination", metavar="DESTINATION", help="folder on this machine, or s3://BUCKET/PREFIX")
         add_key_flags(command, is_reading=command is not create)
