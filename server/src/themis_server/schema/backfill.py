@@ -62,5 +62,5 @@ def required_attributes(schema: Mapping[str, Any] | None) -> list[str]:
 
 @lru_cache(maxsize=64)
 def _parse(constants: str) -> dict[str, Any]:
-    parsed: dict[str, Any] = exact_json.decode_value(constants)
+    parsed: dict[str, Any] = exact_json.decode_value(constants.encode())
     return parsed
