@@ -225,6 +225,7 @@ nav:
       - The planner: internals/planner.md
       - Ordered scans: internals/ordered-scans.md
       - Scatter-gather: internals/scatter-gather.md
+      - Atomic reads: internals/atomic-reads.md
       - Replication: internals/replication.md
       - Cluster management: internals/cluster.md
       - Wire and disk compatibility: internals/versions.md
@@ -302,3 +303,4 @@ nav:
       - 0066 A standby site is part of the cluster: adr/0066-a-standby-is-part-of-the-cluster.md
       - 0067 Libraries do the plumbing: adr/0067-libraries-for-plumbing.md
       - 0071 Every number is a decimal: adr/0071-numbers-are-decimals.md
+      - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

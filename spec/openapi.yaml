@@ -406,6 +406,7 @@ paths:
       description: |
         An item that cannot be read has an `error` instead of a `version` and a `doc`; the others are not affected. When the
         response reaches its size limit, the remaining items have the error `batch_response_limit`: request them again.
+        A strong request sees only whole transactions; several do if they share a read-only transaction.
       x-themis-routing: urn
       x-themis-idempotent: true
       x-themis-body-limit: batch
@@ -1897,14 +1898,15 @@ paths:
       tags: [Catalogue]
       summary: List the entities of a collection.
       description: |
-        Paginated, in uuid order across all shards. A listing is not a snapshot: an entity that exists throughout is listed
-        exactly once, and one written or deleted meanwhile may or may not be.
+        Paginated, in uuid order across all shards. A strong page has only whole transactions. Pages are separate reads, unless
+        they share a read-only transaction: an entity that exists throughout is listed exactly once, and one written or deleted
+        meanwhile may or may not be.
       x-themis-routing: all
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [iterate]}
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, invalid_cursor, rate_limited]
+      x-themis-errors: [$every, $path, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, invalid_cursor, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -1919,6 +1921,7 @@ paths:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
         - $ref: '#/components/parameters/Session'
+        - $ref: '#/components/parameters/Transaction'
       responses:
         '200':
           description: A page of entities. The last page has no cursor.
@@ -7465,7 +7468,7 @@ components:
         candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
         limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}
         offset: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'The number of hits before the page. Default: 0.'}
-        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
     SearchMatch:
       type: object
@@ -7524,7 +7527,7 @@ components:
           maxItems: 256
           items: {type: string, description: A dotted path.}
         after: {type: string, description: 'The `next` of the previous page, which had the same filter and sort.'}
-        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
         array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out first, counted from `after`. Default: 0.'}
@@ -7742,18 +7745,12 @@ components:
       required: [auto_create_collections]
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.}
-        query_consistency: {description: 'The consistency of queries that only read and choose none. If missing, it is strong.', $ref: '#/components/schemas/QueryConsistency'}
-    QueryConsistency:
-      type: string
-      description: A read consistency level that a namespace can make the default of its queries.
-      enum: [strong, snapshot]
     NamespaceOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
       additionalProperties: false
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it. Initially the server's setting.}
-        query_consistency: {description: 'The consistency of queries that only read and choose none. Initially strong.', $ref: '#/components/schemas/QueryConsistency'}
     NamespaceCreate:
       type: object
       description: A namespace to create.
@@ -9179,7 +9176,7 @@ components:
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The maximum number of warnings returned. Default: 10.'}
-        consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all shards, and it must not write. Default: the `query_consistency` of the namespace if the query only reads, else strong.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all shards, and it must not write. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}

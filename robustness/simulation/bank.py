@@ -31,6 +31,7 @@ from robustness.simulation.ledger import AccountState, BankOperation, Ledger, Re
 from robustness.simulation.model import hash_of
 from robustness.simulation.moving import keys_of_shards
 from robustness.simulation.serving import ACCOUNTS
+from robustness.simulation.statements import Statements
 from themis_server._generated.placement import TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.documents.commands import rules_too_old
@@ -70,6 +71,8 @@ _ROUND_US: Final = 100_000
 """Clients start their operations together, so that they conflict."""
 _SKEW_ROUNDS: Final = 0.25
 """The share of rounds in which all clients start a guarded write."""
+_STATEMENTS_EVERY: Final = 3
+"""One in so many runs has the readers of `statements.py`."""
 _ATTEMPTS_MAX: Final = 4
 _HOUR_US: Final = 3_600_000_000
 
@@ -120,6 +123,7 @@ class Bank:
         self.commits = 0
         """How many transactions were acknowledged."""
         self._clients: list[BankClient] = []
+        self.statements = Statements(world, self.accounts, Random(f"{plan.seed} statements"), _ROUND_US)
 
     def begin(self) -> None:
         """Start the clients."""
@@ -129,6 +133,8 @@ class Bank:
         self._clients = [BankClient(self._world, number, Random(self._random.random())) for number in range(_CLIENTS)]
         for client in self._clients:
             client.resume(None)
+        if self._world.plan.seed % _STATEMENTS_EVERY == 0:
+            self.statements.begin()
 
     def entry_applied(self, group: int, overlay: Overlay) -> None:
         """Record the accounts of a shard, after the first replica has applied an entry."""

@@ -36,6 +36,7 @@ from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import Locked, Result
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
@@ -96,6 +97,11 @@ class CheckedMachine:
     def index_dependencies(self) -> Mapping[int, VersionVector]:
         """Of the wrapped machine."""
         return self.machine.index_dependencies
+
+    @property
+    def commit_vectors(self) -> CommitVectors | None:
+        """Of the wrapped machine."""
+        return self.machine.commit_vectors
 
     @property
     def intents(self) -> tuple[Intent, ...]:

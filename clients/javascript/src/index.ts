@@ -45,7 +45,6 @@ export {
   OnDelete,
   type PackedTokenTable,
   Placement,
-  QueryConsistency,
   QueryView,
   ReadLevel,
   SearchOperator,

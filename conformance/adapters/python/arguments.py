@@ -148,7 +148,6 @@ _PASSED_THROUGH = {
 }
 _OPTIONS = {
     "auto_create_collections",
-    "query_consistency",
     "description",
     "cache_max_age_s",
     "change_feed",

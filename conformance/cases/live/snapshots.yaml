@@ -23,19 +23,8 @@ cases:
   steps:
   - {call: query_points, args: {collection: cpu}, error: {kind: configuration}}
 
-- name: a-namespace-makes-snapshots-its-default
-  about: The client sends no level that its caller has not chosen, and queries still write.
-  steps:
-  - call: alter_namespace
-    args: {name: "${namespace}", options: {query_consistency: snapshot}}
-    value: {$$subset: {options: {auto_create_collections: true, query_consistency: snapshot}}}
-  - {query: "INSERT {n: 1} INTO people", rows: []}
-  - {query: RETURN LENGTH(people), options: {cache: false}, rows: [1]}
-  wire:
-    last: {operation: queryAql, body: {$$subset: {options: {$$subset: {consistency: {$$exists: false}}}}}}
-
 - name: an-explicit-strong-is-sent
-  about: It overrides the default of a namespace.
+  about: It overrides the default of a namespace in release 0.7.
   steps:
   - {query: RETURN 1, options: {consistency: strong}, rows: [1]}
   wire:

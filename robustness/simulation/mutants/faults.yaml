@@ -868,3 +868,30 @@
       new: "if False:"
   caught_by: [every collection is writable]
   promotion: Redefine
+
+- name: resolved intents leave no vector
+  about: A reader sees a transaction in the shard that has resolved it, after it has read another shard too early.
+  changes:
+    - function: themis_server.gateway.transactions.coordinator:_resolve
+      old: if owner == shard]), versions)
+      new: if owner == shard]), ())
+  caught_by: [a statement sees whole transactions]
+  seeds: 900
+
+- name: open intents do not lower the floor
+  about: A read that passed an unresolved intent is taken to have its transaction.
+  changes:
+    - function: themis_server.shard.consistency.read_guard:stamp_of
+      old: "if before.intents:"
+      new: "if False:"
+  caught_by: [a statement sees whole transactions]
+  seeds: 900
+
+- name: a view has no vectors
+  about: A view is taken as whole although a replica in it lacks the intent of a transaction that it shows.
+  changes:
+    - function: themis_server.statemachine.read_stamps:view_stamps
+      old: stamps.append(ReadStamp(group, epoch, floor, vectors,
+      new: stamps.append(ReadStamp(group, epoch, floor, [],
+  caught_by: [a statement sees whole transactions]
+  seeds: 900

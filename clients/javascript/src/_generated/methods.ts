@@ -87,7 +87,6 @@ import {
   type OidcToken,
   Placement,
   type PlacementStatus,
-  QueryConsistency,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -400,10 +399,7 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
   /** The number of hits before the page. Default: 0. */
   readonly offset?: number;
 
-  /**
-   * The read consistency level. Default: the `query_consistency` of the
-   * namespace.
-   */
+  /** The read consistency level. Default: strong. */
   readonly consistency?: ReadLevel;
 
   /**
@@ -422,12 +418,6 @@ export interface CreateNamespaceOptions extends WriteOptions {
   readonly autoCreateCollections?: boolean;
 
   /**
-   * The consistency of queries that only read and choose none. Initially
-   * strong.
-   */
-  readonly queryConsistency?: QueryConsistency;
-
-  /**
    * Its placement; by default, that of the setting `catalog.default_placement`.
    */
   readonly placement?: Placement;
@@ -440,12 +430,6 @@ export interface AlterNamespaceOptions extends WriteOptions {
    * the server's setting.
    */
   readonly autoCreateCollections?: boolean | undefined;
-
-  /**
-   * The consistency of queries that only read and choose none. Initially
-   * strong.
-   */
-  readonly queryConsistency?: QueryConsistency | undefined;
 }
 
 /** Options of `dropNamespace`. */
@@ -1503,15 +1487,12 @@ export abstract class AdministrativeMethods {
    * change, or other work on its collections. Nothing was changed.
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency", "placement"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "placement"]);
     return invoke(this.#core, "createNamespace", isNamespace, options, {
       body: {
         name: checkName(name, "name"),
         placement: ifDefined(checkChoice, options.placement, "placement", Object.values(Placement)),
-        options: {
-          auto_create_collections: options.autoCreateCollections,
-          query_consistency: ifDefined(checkChoice, options.queryConsistency, "query consistency", Object.values(QueryConsistency)),
-        },
+        options: { auto_create_collections: options.autoCreateCollections },
       },
     });
   }
@@ -1542,15 +1523,10 @@ export abstract class AdministrativeMethods {
    * change, or other work on its collections. Nothing was changed.
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "queryConsistency"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections"]);
     return invoke(this.#core, "alterNamespace", isNamespace, options, {
       path: { namespace: checkName(namespace, "namespace") },
-      body: {
-        options: {
-          auto_create_collections: options.autoCreateCollections,
-          query_consistency: ifDefined(checkChoice, options.queryConsistency, "query consistency", Object.values(QueryConsistency)),
-        },
-      },
+      body: { options: { auto_create_collections: options.autoCreateCollections } },
     });
   }
 

@@ -161,24 +161,6 @@ export const TransactionOp = {
 export type TransactionOp = (typeof TransactionOp)[keyof typeof TransactionOp];
 
 /**
- * A read consistency level that a namespace can make the default of its
- * queries.
- */
-export const QueryConsistency = {
-  /** `strong`. */
-  STRONG: "strong",
-  /** `snapshot`. */
-  SNAPSHOT: "snapshot",
-} as const;
-
-// prettier-ignore
-/**
- * A read consistency level that a namespace can make the default of its
- * queries.
- */
-export type QueryConsistency = (typeof QueryConsistency)[keyof typeof QueryConsistency];
-
-/**
  * `hashed` spreads a namespace's entities over all shards; `colocated` keeps
  * them in one, where its queries and transactions then run.
  */
@@ -1044,10 +1026,7 @@ export interface SearchRequest {
   /** The number of hits before the page. Default: 0. */
   readonly offset?: number;
 
-  /**
-   * The read consistency level. Default: the `query_consistency` of the
-   * namespace.
-   */
+  /** The read consistency level. Default: strong. */
   readonly consistency?: ReadLevel;
 
   /**
@@ -1216,10 +1195,7 @@ export interface DocumentRead {
   /** The `next` of the previous page, which had the same filter and sort. */
   readonly after?: string;
 
-  /**
-   * The read consistency level. Default: the `query_consistency` of the
-   * namespace.
-   */
+  /** The read consistency level. Default: strong. */
   readonly consistency?: ReadLevel;
 
   /**
@@ -1374,7 +1350,6 @@ export interface QueryOptions {
   /**
    * The read consistency level, as for entities. With `snapshot` the query and
    * its cursor read one state of all shards, and it must not write. Default:
-   * the `query_consistency` of the namespace if the query only reads, else
    * strong.
    */
   readonly consistency?: ReadLevel;
@@ -1585,12 +1560,6 @@ export interface TransactionResponse {
 export interface NamespaceOptions {
   /** Whether the first write into an unknown collection creates it. */
   readonly auto_create_collections: boolean;
-
-  /**
-   * The consistency of queries that only read and choose none. If missing, it
-   * is strong.
-   */
-  readonly query_consistency?: string;
 }
 
 /** A namespace. */
@@ -1624,12 +1593,6 @@ export interface NamespaceOptionsChange {
    * the server's setting.
    */
   readonly auto_create_collections?: boolean;
-
-  /**
-   * The consistency of queries that only read and choose none. Initially
-   * strong.
-   */
-  readonly query_consistency?: QueryConsistency;
 }
 
 /** A namespace to create. */

@@ -357,7 +357,6 @@ export const isTransactionHandle: Shape<TransactionHandle> = record<TransactionH
 
 export const isNamespaceOptions: Shape<NamespaceOptions> = record<NamespaceOptions>({
   auto_create_collections: flag,
-  query_consistency: optional(text),
 });
 
 export const isNamespace: Shape<Namespace> = record<Namespace>({

@@ -4,8 +4,9 @@
  * Items are packed into requests below the server's limits, and their outcomes returned in request order. A batch is not
  * a transaction: each item succeeds or fails on its own, and `BatchResult` reports failures instead of throwing them.
  *
- * Reads are sent concurrently. Writes are sent one request at a time, until a response shows that no constraint makes
- * their order matter.
+ * Only one request sees whole transactions, so a strong read is one, or else its requests share the snapshot of a
+ * read-only transaction. Other reads are sent concurrently. Writes are sent one request at a time, until a response shows
+ * that no constraint makes their order matter.
  *
  * Items with transient errors (no leader, moved to another shard, response too large) are retried within the same
  * deadline. If their request's idempotency key may be used more than once, the whole request is resent under it: an item
@@ -22,6 +23,7 @@ import {
   EncodingError,
   InvalidUrnError,
   type ThemisError,
+  TooLargeError,
 } from "../base/errors.js";
 import { invalidArgument } from "../base/validation.js";
 import { keyHeader, limitsOf, withQuery } from "../core/calls.js";
@@ -41,10 +43,12 @@ import {
   requestsByNode,
   requestsInOrder,
   sendSequentially,
+  splitBySize,
 } from "./batch_requests.js";
 import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
 import { checkVersion, type Document, isNotFoundCode, type Version, type WriteResult } from "./entities.js";
 import { encodeEntity, keyText, withKey } from "./system_attributes.js";
+import { openSnapshot, release } from "./transaction_tokens.js";
 
 const TOPOLOGY_TIMEOUT_MS = 5000;
 const MOVED_CODES: ReadonlySet<string> = new Set(["wrong_shard", "no_leader", "node_unreachable", "stale_epoch"]);
@@ -165,7 +169,11 @@ export async function batchGet(
   };
   const items = encodeItems(locate, entries, ({ urn }) => `"${urn.toString()}"`, state);
   const sent = byIndex(items, entries.length);
-  await run(core, job, items, state);
+  if (snapshot !== undefined || read.isSnapshot || read.anyReplica || items.length < 2) {
+    await run(core, job, items, state);
+  } else if (!(await readInOneRequest(core, job, items, state))) {
+    await readInSnapshot(core, job, items, state);
+  }
   const absent = items.filter((item) => isNotFoundCode(state.code(item)));
   return new BatchGetResult(
     state.outcomes.map((outcome, index): BatchPlace => {
@@ -189,6 +197,44 @@ export async function batchGet(
     }),
     absent.map(({ name, urn }) => name ?? urn.uuid),
   );
+}
+
+/** Returns false if the request or its response is too large. */
+async function readInOneRequest(
+  core: ClientCore,
+  job: BatchJob,
+  items: readonly EncodedItem[],
+  state: BatchState,
+): Promise<boolean> {
+  if (splitBySize(items).length > 1) {
+    return false;
+  }
+  try {
+    await run(core, { ...job, isWhole: true }, items, state);
+  } catch (error) {
+    if (error instanceof TooLargeError) {
+      return false;
+    }
+    throw error;
+  }
+  return !items.some((item) => state.code(item) === RESPONSE_LIMIT_CODE);
+}
+
+async function readInSnapshot(
+  core: ClientCore,
+  job: BatchJob,
+  items: readonly EncodedItem[],
+  state: BatchState,
+): Promise<void> {
+  const timeout = Math.max(job.deadline - core.runtime.clock(), 1);
+  const token = await openSnapshot(core, job.signal === undefined ? { timeout } : { timeout, signal: job.signal });
+  state.hasResponse = false;
+  state.errors.length = 0;
+  try {
+    await run(core, { ...job, headers: { ...job.headers, "Themis-Transaction": token } }, items, state);
+  } finally {
+    await release(core, token);
+  }
 }
 
 /** Writes a batch. */
@@ -390,6 +436,9 @@ async function runRounds(
         ? { ...result.request, isResent: true }
         : { items: retryable, part: String(round + 1), node: null },
     );
+    if (job.isWhole === true && pending.some((item) => state.code(item) === RESPONSE_LIMIT_CODE)) {
+      return;
+    }
     if (pending.length < requested.length && pending.every((item) => state.code(item) === RESPONSE_LIMIT_CODE)) {
       // The response hit its size limit. Fetching the rest does not count as a retry.
       continue;
@@ -406,6 +455,9 @@ async function runRounds(
     if (core.isClosed) {
       // The pending items keep their last error.
       return;
+    }
+    if (job.isWhole === true && pending.length > 0) {
+      pending = requested;
     }
   }
 }

@@ -48,6 +48,8 @@ export interface BatchJob {
   readonly independent: boolean;
   /** Whether to route to leaders, because replicas could not serve the remaining items. */
   readonly toLeader?: boolean;
+  /** Whether one request reads all items, also when only some are retried. */
+  readonly isWhole?: boolean;
   /** Overrides the client's decoding of decimals. */
   readonly decimals?: DecimalDecoding | undefined;
   readonly hasCallersKey?: boolean;
@@ -75,8 +77,8 @@ export interface BatchRequest {
 
 /** Groups reads, or unordered writes, by node and splits the groups into requests. */
 export function requestsByNode(core: ClientCore, job: BatchJob, items: readonly EncodedItem[]): BatchRequest[] {
-  if (job.read.isSnapshot) {
-    // Each request reads its own snapshot.
+  if (job.read.isSnapshot || job.isWhole === true) {
+    // Each request reads its own state.
     return [{ items, part: null, node: null }];
   }
   const groups = groupByNode(core, items, job.read.anyReplica && job.toLeader !== true);
@@ -149,7 +151,7 @@ function nearbyReplica(core: ClientCore, shardId: string, inUse: ReadonlyMap<str
 }
 
 /** Splits at 10,000 items or 8 MiB. An oversized item gets its own request, so that only it is rejected. */
-function splitBySize(items: readonly EncodedItem[]): (readonly EncodedItem[])[] {
+export function splitBySize(items: readonly EncodedItem[]): (readonly EncodedItem[])[] {
   const units = items.reduce((sum, { encoded }) => sum + encoded.length + 1, ENVELOPE_BYTES);
   if (items.length <= BATCH_ITEMS_MAX && units * UTF8_BYTES_PER_UNIT_MAX <= BATCH_BYTES_MAX) {
     return [items];
@@ -198,7 +200,7 @@ async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Pro
       toLeader: job.toLeader ?? false,
     });
   } catch (error) {
-    const isIndivisible = chunk.length === 1 || job.read.isSnapshot;
+    const isIndivisible = chunk.length === 1 || job.read.isSnapshot || job.isWhole === true;
     if (!(error instanceof TooLargeError) || isIndivisible || error.code === "document_too_large") {
       throw error;
     }

@@ -35,7 +35,8 @@ import { unhandledRejections } from "../platform/platform.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS } from "../values/json.js";
 import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
 import { TransactionCatalog } from "./transaction_catalog.js";
-import { isLockTimeout, openSnapshot, release, reserve, Statement } from "./transaction_requests.js";
+import { openSnapshot, release } from "../operations/transaction_tokens.js";
+import { isLockTimeout, reserve, Statement } from "./transaction_requests.js";
 import { WatchedPromise } from "./watched_promise.js";
 
 // Commit errors that inconsistent reads could have caused.

@@ -2,18 +2,17 @@
 
 import type { TransactionEffects, TransactionHandle, TransactionRetry } from "../_generated/models.js";
 import { isTransactionEffects, isTransactionHandle } from "../_generated/shapes.js";
-import { ApiError, ThemisError } from "../base/errors.js";
+import { ApiError } from "../base/errors.js";
 import { decodeReply, invoke, invokeRaw, namespaceOf } from "../core/calls.js";
 import type { CallReply, ClientCore } from "../core/core.js";
 import type { CallOptions } from "../core/options.js";
 import { keyHalves } from "../keys/placement.js";
 import { Urn } from "../keys/urn.js";
 import { encodeQuery, query, type QueryOptions, type QueryParams, type QueryResult } from "../operations/queries.js";
+import { ignoreSdkError, RELEASE_TIMEOUT_MS } from "../operations/transaction_tokens.js";
 import { decodeUtf8 } from "../values/json.js";
 import { itemsOf, membersOf } from "../values/merge_patch.js";
 import type { StatementWrite, TransactionBuffer } from "./transaction_buffer.js";
-
-const RELEASE_TIMEOUT_MS = 2000;
 
 /** A statement, encoded at once because its caller may change the parameters while it waits for its turn. */
 export class Statement {
@@ -81,15 +80,6 @@ export class Statement {
   }
 }
 
-/** Begins a read-only transaction, and returns its token. */
-export async function openSnapshot(core: ClientCore, options: CallOptions): Promise<string> {
-  const { namespace } = core.options;
-  const hasToken = (value: unknown): value is { token: string } =>
-    isTransactionHandle(value) && value.token !== undefined;
-  const parts = { body: { read_only: true } };
-  return (await invoke(core, "beginTransaction", hasToken, options, parts, { namespace })).token;
-}
-
 /** Reserves what the last attempt used. There is no token if that fails: a rerun is correct without it. */
 export async function reserve(
   core: ClientCore,
@@ -107,14 +97,6 @@ export async function renew(core: ClientCore, token: string): Promise<boolean> {
   const call = { namespace: core.options.namespace, retriesMax: 0 };
   const reply = invokeRaw(core, "renewTransaction", { timeout: RELEASE_TIMEOUT_MS }, { body: { token } }, call);
   return (await reply.catch(ignoreSdkError)) !== undefined;
-}
-
-/** Releases a snapshot or a reservation. If that fails, it expires by itself. */
-export async function release(core: ClientCore, token: string): Promise<void> {
-  const call = { namespace: core.options.namespace, retriesMax: 0 };
-  await invokeRaw(core, "rollbackTransaction", { timeout: RELEASE_TIMEOUT_MS }, { body: { token } }, call).catch(
-    ignoreSdkError,
-  );
 }
 
 /** Records what a statement has read, and returns its writes. Their documents are not parsed, which would round. */
@@ -140,12 +122,6 @@ function recordReads(core: ClientCore, reply: CallReply, buffer: TransactionBuff
     body: member(encoded[at], "doc"),
     isUpdate: isUpdate === true,
   }));
-}
-
-function ignoreSdkError(error: unknown): undefined {
-  if (!(error instanceof ThemisError)) {
-    throw error;
-  }
 }
 
 /** Whether a request gave up waiting for another transaction. */

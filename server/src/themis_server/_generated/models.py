@@ -207,7 +207,6 @@ __all__ = [
     "Problem",
     "PutItem",
     "QueryCollection",
-    "QueryConsistency",
     "QueryExample",
     "QueryExtra",
     "QueryFunction",
@@ -359,9 +358,6 @@ again would lose children.
 
 TransactionOp: TypeAlias = Literal["check", "put", "patch", "delete"]
 """The kind of an operation. `check` writes nothing and needs `if_match`; `put` and `patch` need `doc`."""
-
-QueryConsistency: TypeAlias = Literal["strong", "snapshot"]
-"""A read consistency level that a namespace can make the default of its queries."""
 
 Placement: TypeAlias = Literal["hashed", "colocated"]
 """`hashed` spreads a namespace's entities over all shards; `colocated` keeps them in one, where its queries and
@@ -824,7 +820,7 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The number of hits before the page. Default: 0."""
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
-    """The read consistency level. Default: the `query_consistency` of the namespace."""
+    """The read consistency level. Default: strong."""
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
@@ -969,7 +965,7 @@ class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The `next` of the previous page, which had the same filter and sort."""
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
-    """The read consistency level. Default: the `query_consistency` of the namespace."""
+    """The read consistency level. Default: strong."""
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
@@ -1101,8 +1097,7 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
 
     consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
     """The read consistency level, as for entities. With `snapshot` the query and its cursor read one state of all
-    shards, and it must not write. Default: the `query_consistency` of the namespace if the query only reads, else
-    strong.
+    shards, and it must not write. Default: strong.
     """
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
@@ -1290,14 +1285,11 @@ class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):
     """One item per operation, in request order."""
 
 
-class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The options of a namespace."""
 
     auto_create_collections: bool
     """Whether the first write into an unknown collection creates it."""
-
-    query_consistency: QueryConsistency | None = None
-    """The consistency of queries that only read and choose none. If missing, it is strong."""
 
 
 class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1329,9 +1321,6 @@ class NamespaceOptionsChange(
 
     auto_create_collections: bool | msgspec.UnsetType = msgspec.UNSET
     """Whether the first write into an unknown collection creates it. Initially the server's setting."""
-
-    query_consistency: QueryConsistency | msgspec.UnsetType = msgspec.UNSET
-    """The consistency of queries that only read and choose none. Initially strong."""
 
 
 class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

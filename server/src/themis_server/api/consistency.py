@@ -9,10 +9,13 @@ from themis_server.api.call import Call, QueryValue
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.gateway.request.provenance import Provenance, ServedBy
+from themis_server.gateway.snapshots.pinned import PinnedSnapshots
+from themis_server.gateway.transactions.tokens import decode_snapshot
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 
 MAX_LAG_MS_DEFAULT: Final = 5000
 
+_TRANSACTION_HEADER: Final = "Themis-Transaction"
 _LEVELS: Final = {level.name.lower(): level for level in Level}
 
 
@@ -44,6 +47,12 @@ def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
     max_lag_ms = query.get("max_lag_ms", MAX_LAG_MS_DEFAULT)
     assert isinstance(max_lag_ms, int)
     return Consistency(level_of(str(level)), max_lag_ms, {} if token is None else session.parse(token))
+
+
+async def in_transaction(call: Call, requested: Consistency, snapshots: PinnedSnapshots) -> Consistency:
+    """Return the consistency of the read-only transaction that a call names, if any; else `requested`."""
+    token = call.header_list(_TRANSACTION_HEADER)
+    return requested if token is None else await snapshots.use(decode_snapshot(token, _TRANSACTION_HEADER))
 
 
 def with_table_epoch(head: str, table_epoch: int) -> str:

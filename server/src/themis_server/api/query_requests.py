@@ -154,7 +154,6 @@ class QueryRequestParser:
             max_warning_count=_or(options.max_warning_count, _WARNINGS),
             rules=tuple(_or(_or(options.optimizer, models.QueryOptimizer()).rules, [])),
             use_cache=_or(options.cache, True) and not explain and not _or(options.profile, False),
-            inherits_consistency=options.consistency is msgspec.UNSET,
             consistency=Consistency(
                 level_of(_or(options.consistency, "strong")),
                 _or(options.max_lag_ms, MAX_LAG_MS_DEFAULT),

@@ -127,6 +127,7 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     now_ms: int = 0
     bindings: tuple[tuple[tuple[str, str], int], ...] = ()
     """Release 0.5 ignores them, and resolves the names itself."""
+    is_stamped: bool = False
 
 
 class FragmentResponse(msgspec.Struct, frozen=True):
@@ -363,6 +364,7 @@ def _to_wire(request: QueryRequest) -> FragmentRequest:
         request.principal,
         request.now_ms,
         request.bindings,
+        request.is_stamped,
     )
 
 
@@ -386,6 +388,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         table_epoch=fragment.table_epoch,
         now_ms=fragment.now_ms,
         bindings=fragment.bindings,
+        is_stamped=fragment.is_stamped,
         profile=fragment.profile,
         principal=fragment.principal,
     )

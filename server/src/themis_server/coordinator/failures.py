@@ -8,6 +8,7 @@ from typing import Final
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown
+from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.observability.log import get_logger
 from themis_server.query.errors import Number
 from themis_server.worker.connection import WorkerLost
@@ -39,6 +40,25 @@ _RUNTIME_ERRORS: Final = (
     Number.ASSERTION_FAILED,
 )
 """Errors that arise only during execution, which includes profiling a plan."""
+
+
+class FracturedRead(Exception):
+    """An attempt of a query has had no effect, because it saw a part of a transaction or might have."""
+
+    def __init__(
+        self, reads: ReadSession, took_s: float = 0.0, *, is_certain_to_recur: bool = False, has_searched: bool = False
+    ) -> None:
+        super().__init__()
+        self.reads = reads
+        self.took_s = took_s
+        self.has_searched = has_searched
+        self.is_certain_to_recur = is_certain_to_recur
+
+
+def fractured() -> ThemisServerError:
+    """Return the error that ends such an attempt. A client gets it only from a cursor, which cannot start again."""
+    detail = "the query cannot continue without seeing a part of a concurrent transaction; run it again"
+    return ThemisServerError(ErrorCode.SNAPSHOT_LOST, detail, retry_after_s=0)
 
 
 def from_outcome(outcome: Outcome, request: QueryRequest, query_id: str) -> ThemisServerError:

@@ -27,7 +27,8 @@ from themis_server.coordinator.monitoring.query_info import TEXT_MAX, QueryInfo,
 from themis_server.coordinator.monitoring.query_metrics import QueryMetrics
 from themis_server.coordinator.monitoring.slow_log import SlowQueryLog
 from themis_server.coordinator.monitoring.slow_statements import SlowStatements
-from themis_server.coordinator.request import QueryLimits, QueryRequest
+from themis_server.coordinator.read_modes import ReadModes
+from themis_server.coordinator.request import QueryLimits, QueryRequest, ReadMode
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
 from themis_server.coordinator.workers.admission import AdmissionQueue
@@ -36,7 +37,7 @@ from themis_server.coordinator.workers.finished import FinishedQueries
 from themis_server.coordinator.workers.fragments import FragmentRunner
 from themis_server.coordinator.workers.query_routing import measure
 from themis_server.coordinator.workers.running_query import QueryServices, RunningQuery
-from themis_server.coordinator.writes.atomic_requests import serializable, with_snapshot_default
+from themis_server.coordinator.writes.atomic_requests import serializable
 from themis_server.errors import (
     ErrorCode,
     ThemisServerError,
@@ -123,7 +124,7 @@ class QueryManager:
         self._workers = workers
         self._data = data
         self.access = data.gateway.access
-        self._snapshot_namespaces = data.gateway.catalog_sync.catalog.snapshot_namespaces
+        self._modes = ReadModes(data.gateway, clock)
         self._quotas = data.gateway.request_quotas.limits
         self._limits = limits
         self._clock = clock
@@ -175,14 +176,20 @@ class QueryManager:
         """Run a query and return its first batch; raises `ThemisServerError`.
 
         `rounds` are the round trips that brought it to this node. A query that has written nothing starts again, within
-        its time limit, if one of its collections is replaced.
+        its time limit, if one of its collections is replaced, or if it meets a part of a transaction.
         """
         started_s, restarts = self._clock.monotonic_s(), 0
         in_flight, key = self._in_flight[not request.fragment_shards], object()
+        if request.atomic and not (request.explain or request.fragment_shards):
+            request = serializable(request, self._data.gateway)
+        request = self._modes.first(request)
         while True:
             in_flight[key] = request
             try:
                 return await self._attempt(request, await_worker, rounds, started_s)
+            except failures.FracturedRead as fracture:
+                request = self._after_fracture(request, fracture)
+                continue
             except ThemisServerError as error:
                 is_late = restarts == _RESTARTS_MAX or self._clock.monotonic_s() - started_s >= request.runtime_s
                 if is_late or not _may_restart(request, error):
@@ -191,6 +198,11 @@ class QueryManager:
                 del in_flight[key]
             restarts += 1
             await self._data.gateway.resolver.await_current()
+
+    def _after_fracture(self, request: QueryRequest, fracture: failures.FracturedRead) -> QueryRequest:
+        request = self._modes.after(request, fracture)
+        self._metrics.count_restart(request.read_mode)
+        return request
 
     async def _attempt(
         self,
@@ -202,11 +214,6 @@ class QueryManager:
     ) -> FirstResponse:
         if self.is_closing:
             raise shutting_down()
-        original = request
-        if request.atomic and not (request.explain or request.fragment_shards):
-            request = serializable(request, self._data.gateway)
-        if request.namespace in self._snapshot_namespaces:
-            request = with_snapshot_default(request, self._data.gateway)
         history = self._inline.history(request) or await self._first_history(request)
         reads, cached = self._reads(request), None
         if rounds:
@@ -229,7 +236,7 @@ class QueryManager:
         reads.bindings.ids = dict(request.bindings)  # the worker starts afresh
         on_worker = partial(self._run_on_worker, request, reads, cached, started_s)
         if may_wait and history is not None and history.setup is not None and history.setup.is_pending:
-            retry = partial(self._attempt, original, None, rounds, started_s, may_wait=False)
+            retry = partial(self._attempt, request, None, rounds, started_s, may_wait=False)
             work = history.setup.share(request.runtime_s, on_worker, retry)
         else:
             work = on_worker()
@@ -247,11 +254,17 @@ class QueryManager:
 
     async def register(self, request: QueryRequest) -> RunningQuery:
         """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
+        request = serializable(request, self._data.gateway, may_restart=False) if request.atomic else request
+        return await self._start_detached(self._modes.first(request))
+
+    async def restart(self, query: RunningQuery) -> RunningQuery:
+        """Like `register`, in place of a query that `is_fractured` before its first rows."""
+        request = msgspec.structs.replace(query.request, query_id=query.query_id)
+        return await self._start_detached(self._after_fracture(request, _fracture_of(query)))
+
+    async def _start_detached(self, request: QueryRequest) -> RunningQuery:
         if self.is_closing:
             raise shutting_down()
-        request = serializable(request, self._data.gateway, may_restart=False) if request.atomic else request
-        if request.namespace in self._snapshot_namespaces:
-            request = with_snapshot_default(request, self._data.gateway)
         token = secrets.token_hex(_TOKEN_BYTES)
         if request.is_snapshot:
             query = await self._start_in_snapshot(request, token)
@@ -284,7 +297,7 @@ class QueryManager:
         if self.is_closing:
             raise shutting_down()
         token, spent_s = secrets.token_hex(_TOKEN_BYTES), self._clock.monotonic_s() - started_s
-        if request.needs_one_state:
+        if request.needs_one_state and not request.is_snapshot:
             return await self._run_in_one_state(request, token, reads, spent_s)
         if request.is_snapshot and request.consistency.snapshot is None:
             return await self._run_in_snapshot(request, token, reads.trace.completed)
@@ -318,7 +331,12 @@ class QueryManager:
         return again, await self._await_first(again, query.execution_s)
 
     async def _await_first(self, query: RunningQuery, spent_s: float = 0.0) -> ResultBatch:
-        batch = await query.first(spent_s)
+        try:
+            batch = await query.first(spent_s)
+        except ThemisServerError as error:
+            if query.data.is_fractured and error.code == ErrorCode.SNAPSHOT_LOST:
+                raise _fracture_of(query) from None
+            raise
         self._data.gateway.request_quotas.end_query(query.token)  # an idle cursor is not a running query
         return batch
 
@@ -345,8 +363,12 @@ class QueryManager:
 
     async def _start_in_snapshot(self, request: QueryRequest, token: str) -> RunningQuery:
         """Register a query on a new snapshot. It cannot write, so an idempotency key has nothing to protect."""
-        self._require_snapshot_share(self.access.tenant_of(request.principal, request.namespace))
-        lease = await self._data.gateway.snapshots.acquire()
+        snapshots = self._data.gateway.snapshots
+        if request.read_mode is ReadMode.SNAPSHOT:
+            snapshots = snapshots.implicit()
+        else:
+            self._require_snapshot_share(self.access.tenant_of(request.principal, request.namespace))
+        lease = await snapshots.acquire()
         if self.is_closing:
             lease.release()
             raise shutting_down()
@@ -387,7 +409,7 @@ class QueryManager:
         strategy, routing = measure(rows.pattern, reads)
         if not request.fragment_shards:
             self._metrics.strategies[strategy].inc()
-        body = encode_response(request, self._id_of(request, token), rows, None, routing)
+        body = encode_response(request, self._id_of(request, token), rows, None, routing, reads)
         return FirstResponse(body, session.render(reads.provenance.session))
 
     def _id_of(self, request: QueryRequest, token: str) -> str:
@@ -516,7 +538,7 @@ class QueryManager:
     def _on_finished(self, query: RunningQuery) -> None:
         del self._active[query.token]
         self._data.gateway.request_quotas.end_query(query.token)
-        if self._is_listed(query) and not query.request.is_index_build:
+        if self._is_listed(query) and not query.request.is_index_build and (query.last or not query.data.is_fractured):
             if query.execution_s >= self._slow_s:
                 self._record_slow(self._info(query), query.request, query.documents_read)
             self._metrics.count_finished(query)
@@ -585,6 +607,13 @@ class QueryManager:
                     query.stop(error)
             await asyncio.sleep(0.01)
         await self._workers.close()
+
+
+def _fracture_of(query: RunningQuery) -> failures.FracturedRead:
+    data = query.data
+    return failures.FracturedRead(
+        data.reads, query.execution_s, is_certain_to_recur=data.has_unbounded_reads, has_searched=data.has_searched
+    )
 
 
 def _may_restart(request: QueryRequest, error: ThemisServerError) -> bool:

@@ -4,16 +4,27 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from enum import IntEnum
 from typing import Final
 
 import msgspec
 
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
 from themis_server.statemachine.record_pools import KeyOrigin
 
 _WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)
+
+
+class ReadMode(IntEnum):
+    """How a strong query comes to see whole transactions (docs/internals/atomic-reads.md)."""
+
+    OPTIMISTIC = 0
+    """It reads wherever that is cheapest, and its reads are validated."""
+    ONE_VIEW = 1
+    """It reads one validated view of this node's replicas."""
+    SNAPSHOT = 2
 
 
 class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -50,8 +61,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     prefer_inline: bool = False
     """Always try inline execution first. Only for texts that the server wrote."""
     consistency: Consistency = STRONG
-    inherits_consistency: bool = False
-    """Whether the caller chose no level, so that the default of the namespace applies."""
+    read_mode: ReadMode = ReadMode.OPTIMISTIC
+    fractures: int = 0
+    """How many of its attempts have ended as a `FracturedRead`."""
+    is_stamped: bool = False
+    """For a fragment, whether its batches carry the stamps of its reads."""
     fragment_shards: tuple[int, ...] = ()
     """For a fragment of a distributed query, the numbers of the shards that it reads."""
     table_epoch: int = 0
@@ -87,6 +101,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     def is_read_committed(self) -> bool:
         """Whether it is a whole query whose reads neither a snapshot nor the validation of a commit makes agree."""
         return not (self.validates_reads or self.fragment_shards or self.consistency.snapshot)
+
+    @property
+    def reads_whole(self) -> bool:
+        """Whether it is a strong query whose `read_mode` must keep it from seeing a part of a transaction."""
+        return is_strong(self.consistency) and not (self.validates_reads or self.fragment_shards or self.explain)
 
     @property
     def is_snapshot(self) -> bool:

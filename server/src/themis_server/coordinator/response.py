@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+import msgspec
+
 from themis_server.coordinator.request import QueryRequest
-from themis_server.worker.protocol.messages import Rows
+from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.worker.protocol.messages import LaterReads, Rows
 
 
 class ResultBatch(NamedTuple):
@@ -23,7 +26,9 @@ class ResultBatch(NamedTuple):
         return self.start + self.rows
 
 
-def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: str | None, routing: bytes) -> bytes:
+def encode_response(
+    request: QueryRequest, query_id: str, rows: Rows, cursor: str | None, routing: bytes, reads: ReadSession
+) -> bytes:
     """Return a `QueryResult` (or the `QueryPlan`) as JSON. Rows are copied unparsed, and ids need no escaping."""
     if request.explain:
         return rows.json
@@ -36,4 +41,8 @@ def encode_response(request: QueryRequest, query_id: str, rows: Rows, cursor: st
     extra = rows.extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
     if rows.effects:
         extra += b',"transaction":' + rows.effects
+    if request.is_stamped:
+        extra += b',"stamps":' + msgspec.json.encode(reads.take_stamps())
+        if cursor is not None and rows.later_reads is not LaterReads.NONE:
+            extra += b',"reads_later":true'
     return b"".join([head.encode(), b'"results":[', rows.json, b'],"extra":', extra, b"}"])

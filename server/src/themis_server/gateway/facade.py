@@ -22,6 +22,7 @@ from themis_server.gateway.lookups.routed_reads import RoutedReader
 from themis_server.gateway.quotas.growth import GrowthEstimator
 from themis_server.gateway.quotas.requests import RequestQuotas
 from themis_server.gateway.quotas.storage import StorageQuotas
+from themis_server.gateway.reads.atomic_reads import AtomicReader
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.reads.statistics import StatisticsService
@@ -140,6 +141,7 @@ class Gateway:
         self.cascades = CascadeManager(context, self.records, self.scanner)
         service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
+        self.atomic_reads = AtomicReader(shards.routing, self.snapshots)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
         self.feeds = FeedReader(resolver, self.access, router, shards, self.change_logs, self.scanner, clock)

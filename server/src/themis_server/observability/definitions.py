@@ -161,6 +161,13 @@ QUERIES: Final = MetricSpec(
     "(served from the result cache).",
     ("end",),
 )
+QUERY_RESTARTS: Final = MetricSpec(
+    "themis_query_restarts_total",
+    Kind.COUNTER,
+    "Strong queries that started again in order to see whole transactions, by how they then read: optimistic, "
+    "one_view or snapshot.",
+    ("mode",),
+)
 QUERY_ROUTING: Final = MetricSpec(
     "themis_query_routing_total",
     Kind.COUNTER,

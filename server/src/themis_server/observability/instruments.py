@@ -128,6 +128,7 @@ class Instruments:
         self.audit_dropped: Final = counter(definitions.AUDIT_DROPPED)
         self.audit_failing: Final = gauge(definitions.AUDIT_FAILING)
         self.queries: Final = counter(definitions.QUERIES)
+        self.query_restarts: Final = counter(definitions.QUERY_RESTARTS)
         self.query_routing: Final = counter(definitions.QUERY_ROUTING)
         self.query_seconds: Final = histogram(definitions.QUERY_SECONDS)
         self.queries_now: Final = gauge(definitions.QUERIES_NOW)

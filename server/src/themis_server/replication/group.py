@@ -530,6 +530,7 @@ class Group:
         self.view.version_ahead = self.machine.state.last_version
         self.view.ownership_ahead = self.machine.ownership
         self.view.index_dependencies = self.machine.index_dependencies
+        self.view.commit_vectors = self.machine.commit_vectors
         self.view.commit_ahead = self.raft.commit
         self.view.claim = None
         self.view.has_unapplied_commits = bool(self.others)

@@ -13,6 +13,7 @@ from math import inf
 import msgspec
 
 from themis_server.replication.membership import NO_MEMBERS, Members
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
@@ -34,6 +35,7 @@ class GroupView:
         "awaited_ticket",
         "claim",
         "commit_ahead",
+        "commit_vectors",
         "config_epoch",
         "fresh_at_s",
         "group",
@@ -99,6 +101,8 @@ class GroupView:
         """Replaced before a state write that changes them becomes visible, like `version_ahead`."""
         self.index_dependencies: Mapping[int, VersionVector] = {}
         """Also replaced ahead of the state."""
+        self.commit_vectors: CommitVectors | None = None
+        """The machine's own, which are ahead of the state too."""
         self.move_phase = Phase.IDLE
         self.rules = 0
         """The active rules version (see `statemachine.rules`)."""

@@ -157,7 +157,9 @@ class LocalHost:
             return lambda: (*_read_up_to(replica, wanted, room), dependencies_of(replica.view, wanted))
 
         return await self._each_read(
-            request, make_reader, lambda data, served: ReadResult(served.role, served.lag_ms, served.version, *data)
+            request,
+            make_reader,
+            lambda data, served: ReadResult(served.role, served.lag_ms, served.version, *data, served.stamps),
         )
 
     async def page(self, request: ShardRequest[PagePart]) -> list[PageResult | Failure]:
@@ -214,6 +216,7 @@ class LocalHost:
                 references,
                 dropped,
                 scanned,
+                served.stamps,
             )
 
         return await self._each_read(request, make_reader, to_result)
@@ -246,7 +249,7 @@ class LocalHost:
 
         def to_result(view: tuple[ProbePart, PagedReader], served: ReadGrant) -> ProbeResult:
             views.append(view)
-            outputs.append(ProbeResult(served.role, served.lag_ms, served.version, []))
+            outputs.append(ProbeResult(served.role, served.lag_ms, served.version, [], served.stamps))
             return outputs[-1]
 
         with ExitStack() as held:
@@ -302,11 +305,16 @@ class LocalHost:
             views[id(part)] = replica.reading_from(ViewReader(state))
             return placeholder
 
+        def to_result(fields: Sequence[object], served: ReadGrant | ReadResultT) -> ReadResultT:
+            if isinstance(served, ReadGrant | PageResult | LookupResult) and served.stamps:
+                return result_type(served.role, served.lag_ms, served.version, *fields, stamps=served.stamps)
+            return result_type(served.role, served.lag_ms, served.version, *fields)
+
         with held:
             results = await self._each_read(
                 request,
                 lambda *shard: partial(begin, *shard),
-                lambda fields, served: result_type(served.role, served.lag_ms, served.version, *fields),
+                to_result,
             )
             if not views:
                 return results
@@ -315,7 +323,7 @@ class LocalHost:
                 if id(part) in views and not isinstance(done, Failure):
                     try:
                         fields = await asyncio.to_thread(read, views[id(part)], part)
-                        results[at] = result_type(done.role, done.lag_ms, done.version, *fields)
+                        results[at] = to_result(fields, done)
                     except (CorruptionError, ViewLost) as error:
                         results[at] = _storage_failure(error, part.group)
         return self._aged(results, request.level, began_s)
@@ -345,7 +353,7 @@ class LocalHost:
                 since = request.ranges_since[at] if request.ranges_since else FIRST_EPOCH
                 read_storage, need = (
                     make_reader(replica, part),
-                    ReadRequirement(level, max_lag_ms, part.version, *_footprint(part), since),
+                    ReadRequirement(level, max_lag_ms, part.version, *_footprint(part), since, _is_stamped(part)),
                 )
                 if term := request.terms.get(part.group):
                     done = replica.read_for_voter(read_storage, need, request.caller, term)
@@ -517,6 +525,12 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
     return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""
+
+
+def _is_stamped(part: _ReadingPart) -> bool:
+    if isinstance(part, ReadPart | CountPart):
+        return part.is_stamped
+    return isinstance(part, PagePart | LookupPart | ProbePart)
 
 
 def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:

@@ -27,6 +27,7 @@ from themis_server.shard.consistency.read_guard import (
     check_read,
     lag_between,
     role_of,
+    stamp_of,
 )
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.proposals.lock_queue import LockQueue
@@ -425,6 +426,9 @@ class Replica:
         is_replica_read = need.level != Level.STRONG and not self.view.is_leader
         if is_replica_read and isinstance(verdict, ReadGrant) and verdict.lag_ms is not None:
             self.on_lag(verdict.lag_ms / 1000)
+        if need.is_stamped and isinstance(verdict, ReadGrant):
+            stamp = stamp_of(self.group, self.view, need, before)
+            return ReadGrant(verdict.role, verdict.lag_ms, verdict.version, (stamp,))
         return verdict
 
     def _barrier_failure(self, need: ReadRequirement) -> ThemisServerError:

@@ -65,6 +65,8 @@ class StatsMaintainer:
     def __init__(self, shard: int) -> None:
         self._shard = shard
         self._cache: dict[int, _MutableStats] = {}
+        self.last_writes: dict[int, int] = {}
+        """The version of each collection that has changed since the state was loaded."""
 
     def on_changes(self, changes: Sequence[EntityChange], overlay: Overlay) -> None:
         """Account for inserts, updates and deletes."""
@@ -78,7 +80,8 @@ class StatsMaintainer:
             if change.after is None:
                 stats.entities -= 1
             stats.size_bytes += len(change.after or b"") - len(change.before or b"")
-        for stats in changed.values():
+        for collection, stats in changed.items():
+            self.last_writes[collection] = stats.version
             stats.store(overlay)
 
     def add(self, collection: int, entities: int, size_bytes: int, version: int, overlay: Overlay) -> None:
@@ -86,7 +89,7 @@ class StatsMaintainer:
         stats = self._cache.get(collection) or self._load(collection, overlay)
         stats.entities += entities
         stats.size_bytes += size_bytes
-        stats.version = version
+        stats.version = self.last_writes[collection] = version
         stats.store(overlay)
 
     def _load(self, collection: int, overlay: Overlay) -> _MutableStats:
@@ -104,5 +107,6 @@ class StatsMaintainer:
 
     def drop(self, collection: int, version: int, overlay: Overlay) -> None:
         """Record that the collection is empty as of this version."""
+        self.last_writes.pop(collection, None)
         self._cache.pop(collection, None)
         overlay.put(keys.count(self._shard, collection), _RECORD.pack(0, version, 0, True))

@@ -300,7 +300,7 @@ class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
     transaction: bytes
     committed: tuple[int, ...] = ()
     participants: tuple[tuple[int, int], ...] = ()
-    """The transaction's versions in all its shards, if this one needs them (see `index_dependencies`)."""
+    """The transaction's versions in all its shards (see `commit_vectors` and `index_dependencies`)."""
 
 
 class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):

@@ -22,16 +22,18 @@ from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader, Pair
 
 
-class _RowReader:
+class RowReader:
     """A `Reader` over pages."""
 
     def __init__(self, pages: PagedReader) -> None:
         self._pages = pages
 
     def get(self, key: bytes) -> bytes | None:
+        """Return the value at a key."""
         return self._pages.multi_get([key])[0]
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[Pair]:
+        """Yield the pairs of a range."""
         return islice(chain.from_iterable(self._pages.scan(start, end)), limit)
 
 
@@ -41,7 +43,7 @@ def with_committed(view: PagedReader, floors: Mapping[int, int]) -> PagedReader:
     `floors` has a version for each shard, below which the view has no intent that writes. It saves stepping over the
     tombstones of all recent intents.
     """
-    reader = _RowReader(view)
+    reader = RowReader(view)
     overlay = Overlay(reader)
     for shard, floor in floors.items():
         state = load_state(reader, shard)

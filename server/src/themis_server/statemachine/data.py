@@ -55,6 +55,7 @@ from themis_server.statemachine.command import (
     encode_descriptor,
     to_outcome,
 )
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.idempotency import Record
@@ -118,6 +119,7 @@ class DataMachine:
         self._points = PointWriter(shard)
         self._schemas = SchemaRevisions(shard, reader)
         self._dependencies = IndexDependencies(shard, reader, self._dropped)
+        self.commit_vectors = CommitVectors(shard, reader, self.state.last_version, self._statistics.last_writes)
         self._entities = EntityWriter(shard, self.state, self._dropped)
         self._entities.listeners = self._create_listeners()
         self._transactions = Participant(
@@ -128,6 +130,7 @@ class DataMachine:
             self._owned,
             self._schemas,
             self._dependencies,
+            self.commit_vectors,
             ReadValidator(shard, self._indexes.extractor, lambda: self._owned.current, self._dropped),
             self._records,
         )
@@ -477,6 +480,7 @@ class DataMachine:
             listener.drop(collection, version, overlay)
         self._schemas.drop(collection, overlay)
         self._dependencies.drop(collection, overlay)
+        self.commit_vectors.drop(collection, overlay)
         self._moves.drop(collection, overlay)
         self._dropped.add(collection)
         return MutateResult((), version=version)

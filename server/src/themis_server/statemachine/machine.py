@@ -9,6 +9,7 @@ import msgspec
 
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import Result
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
@@ -75,6 +76,11 @@ class Machine(Protocol):
     @property
     def index_dependencies(self) -> Mapping[int, VersionVector]:
         """The version vectors of claims and copies, by their collection id."""
+        ...
+
+    @property
+    def commit_vectors(self) -> CommitVectors | None:
+        """What the transactions in the state require of other shards; None for the metadata."""
         ...
 
     @property

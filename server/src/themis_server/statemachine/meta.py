@@ -124,6 +124,11 @@ class MetadataMachine:
         return {}
 
     @property
+    def commit_vectors(self) -> None:
+        """The metadata has no transactions that span groups."""
+        return None
+
+    @property
     def intents(self) -> tuple[Intent, ...]:
         """Always empty: the metadata takes no part in two-phase commit."""
         return ()

@@ -10,6 +10,8 @@ deleted. Nothing here depends on clocks agreeing. The whole protocol: docs/inter
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 import msgspec
 
 from themis_server.statemachine import idempotency, intents, rules
@@ -36,8 +38,9 @@ from themis_server.statemachine.command import (
     WriteOp,
     started_us,
 )
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
-from themis_server.statemachine.index_dependencies import IndexDependencies
+from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.move_commands import Fenced, Phase
@@ -83,6 +86,7 @@ class Participant:
         owned: OwnedRanges,
         schemas: SchemaRevisions,
         dependencies: IndexDependencies,
+        vectors: CommitVectors,
         reads: ReadValidator,
         records: idempotency.RecordWriter,
     ) -> None:
@@ -93,6 +97,7 @@ class Participant:
         self._schemas = schemas
         self._reads = reads
         self._dependencies = dependencies
+        self._vectors = vectors
         self._records = records
         self._horizon = load_horizon(reader, shard)
         self.intents: tuple[Intent, ...] = tuple(
@@ -180,6 +185,7 @@ class Participant:
                 self._entities.store_prepared(changes, proposed, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
                     self._dependencies.record([write for write, _ in changes], command.participants, overlay)
+                self._record_vector({write.collection for write, _ in changes}, command.participants, overlay)
             overlay.delete(keys.intent(self._shard, intent.version))
             self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
@@ -229,6 +235,11 @@ class Participant:
         outcomes, changes = evaluated
         self._entities.store(changes, overlay)
         self._entities.flush(overlay)
+        if command.intents and not changes and state.rules >= rules.COMMIT_VECTORS:
+            self._entities.next_version(proposed)  # readers tell by the version whether a state has the record
+        elif command.intents or len(changes) > 1:
+            versions = (*command.intents, *command.participants)
+            self._record_vector({change.write.collection for change in changes}, versions, overlay)
         if state.rules >= rules.INDEX_DEPENDENCIES:  # with this shard's version, because the claims may move
             participants = (*command.participants, (self._shard, state.last_version))
             self._dependencies.record(command.write_set.writes, participants, overlay)
@@ -238,6 +249,10 @@ class Participant:
             record = idempotency.Record(receipt.fingerprint, expires_ms, reported, receipt.anchor, receipt.value)
             self._records.store(receipt.digest, record, stored, receipt.pool, receipt.records_max, now_ms, overlay)
         return StepResult(StepStatus.COMMITTED, state.last_version, outcomes, command.intents)
+
+    def _record_vector(self, collections: Iterable[int], versions: VersionVector, overlay: Overlay) -> None:
+        if self._state.rules >= rules.COMMIT_VECTORS:
+            self._vectors.record(collections, (*versions, (self._shard, self._state.last_version)), overlay)
 
     def push(self, command: Push, overlay: Overlay) -> Result:
         """Report the decision on a transaction; if there is none, abort it on request."""

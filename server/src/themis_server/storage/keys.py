@@ -34,6 +34,7 @@
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
+      'Q' shard:2 'V' collection:4            the versions, in all their shards, of the transactions that changed it
       'V' shard:2 'P' pool:9                  a pool of idempotency records: their number and earliest expiry
       'V' shard:2 'X' pool:9 expires_ms:8 digest:16
                                               the records of that pool by expiry time
@@ -205,6 +206,16 @@ def index_dependencies(shard: int, collection: int) -> bytes:
 def index_dependencies_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's version vectors."""
     return _GROUP.pack(b"Q", shard) + b"D", _GROUP.pack(b"Q", shard) + b"E"
+
+
+def commit_vector(shard: int, collection: int) -> bytes:
+    """Key of the version vector of the transactions that have changed a collection."""
+    return _GROUP.pack(b"Q", shard) + b"V" + collection.to_bytes(4)
+
+
+def commit_vectors_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of those vectors."""
+    return _GROUP.pack(b"Q", shard) + b"V", _GROUP.pack(b"Q", shard) + b"W"
 
 
 def intent(shard: int, version: int) -> bytes:

@@ -11,6 +11,8 @@ from themis_server.query.run import Run
 from themis_server.storage import exact_json
 
 encode_row: Final = exact_json.encode
+_ROW_BYTES: Final = 48
+"""The memory of a buffered row, beyond its text."""
 
 
 class Batch(NamedTuple):
@@ -36,6 +38,17 @@ class Batcher:
         rows = RowBuffer(run).extend(self._rows)
         self._rows, self._is_materialized = iter(rows), True
         return len(rows)
+
+    def read_ahead(self, bytes_max: int) -> bool:
+        """Compute further rows, up to about `bytes_max`; return whether those are all."""
+        rows, size = [], 0
+        for row in self._rows:
+            rows.append(row)
+            if (size := size + len(row) + _ROW_BYTES) >= bytes_max:
+                self._rows = chain(rows, self._rows)
+                return False
+        self._rows, self._is_materialized = iter(rows), True
+        return True
 
     def next(self, rows_max: int) -> Batch:
         """Return the next batch."""

@@ -41,6 +41,7 @@ from themis_server.worker.protocol.messages import (
     FromWorker,
     InternalFailure,
     LanguageDescription,
+    LaterReads,
     Lookahead,
     NextBatch,
     OutOfMemory,
@@ -56,7 +57,6 @@ from themis_server.worker.protocol.messages import (
 from themis_server.worker.reads.columns import ColumnProvider
 from themis_server.worker.reads.index_verification import verify_index
 from themis_server.worker.reads.open_files import OpenColumnFiles
-from themis_server.worker.reads.query_view import QueryView
 from themis_server.worker.reads.shared_memory import NodeMemory
 from themis_server.worker.reads.snapshot import SnapshotSource
 from themis_server.worker.search.indexes import OpenIndexes, SearchIndexProvider
@@ -65,6 +65,8 @@ from themis_server.worker.store import NodeStore
 
 _NS_PER_MS: Final = 1_000_000
 _UNLIMITED_BYTES: Final = 1 << 50
+_READ_AHEAD_BYTES: Final = 8 << 20
+"""A larger result that no view can serve takes a snapshot."""
 
 _encode = exact_json.encode
 
@@ -235,6 +237,8 @@ class _Execution:
             scans_columns=request.use_cache,
             slot=request.slot,
             reads_one_state=request.reads_one_state,
+            reads_whole=request.reads_whole,
+            is_fragment=request.is_fragment,
             fragment_count=request.fragment_count,
             has_all_data=request.has_all_shards,
             runtime_s=request.runtime_s,
@@ -254,10 +258,12 @@ class _Execution:
             store.prepare_to_write(request.memory_bytes_max)
         batches = Batcher(execution.rows, request.bytes_max)
         count = batches.materialize(execution.run) if request.materialize else None
-        rows_max = request.rows_max
+        rows_max, later_reads = request.rows_max, None
         while True:
             batch = batches.next(rows_max)
-            extra = self._encode_extra(execution, store.view)
+            if later_reads is None and batch.more is not False:
+                later_reads = self._settle_reads(execution, store, batches)
+            extra = self._encode_extra(execution)
             private_bytes = self._memory.private_bytes()
             channel.send(
                 Rows(
@@ -273,6 +279,7 @@ class _Execution:
                     execution.pattern,
                     documents_read=execution.stats.documents_read,
                     effects=execution.run.effects,
+                    later_reads=later_reads or LaterReads.NONE,
                 )
             )
             execution.run.effects = b""
@@ -281,9 +288,7 @@ class _Execution:
             if batch.more is None:
                 more = batches.has_more()
                 channel.send(
-                    Lookahead(
-                        more, b"" if more else self._encode_extra(execution, store.view), execution.stats.documents_read
-                    )
+                    Lookahead(more, b"" if more else self._encode_extra(execution), execution.stats.documents_read)
                 )
             self._executed_s += time.perf_counter() - self._since_s
             next_command = channel.next_command()
@@ -292,11 +297,20 @@ class _Execution:
                 return
             rows_max = next_command.rows_max
 
-    def _encode_extra(self, execution: QueryExecution, view: QueryView) -> bytes:
+    def _settle_reads(self, execution: QueryExecution, store: NodeStore, batches: Batcher) -> LaterReads:
+        """Precede a cursor. Once a client has rows the query cannot start again, so its reads should all be known."""
+        request = self._command
+        if request.materialize or execution.changes_data:
+            return LaterReads.NONE
+        later = store.later_reads(execution.pattern, may_find_collections=execution.reads is None)
+        if later is LaterReads.ANY and not request.is_fragment:
+            return (
+                LaterReads.NONE if batches.read_ahead(min(_READ_AHEAD_BYTES, request.memory_bytes_max // 8)) else later
+            )
+        return later
+
+    def _encode_extra(self, execution: QueryExecution) -> bytes:
         """Return the JSON of the `QueryExtra` so far."""
-        if view.warning:
-            execution.run.notify(Number.RESOURCE_LIMIT, view.warning)
-            view.warning = ""
         execution_s = self._executed_s + time.perf_counter() - self._since_s
         return _encode(query_extra(execution, execution_s, self._memory.peak_bytes()))
 

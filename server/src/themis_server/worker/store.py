@@ -46,6 +46,7 @@ from themis_server.worker.protocol.messages import (
     FindEntries,
     FindGraph,
     Gather,
+    LaterReads,
     ListCollections,
     ProbeRequest,
     ReadPoints,
@@ -90,6 +91,8 @@ class NodeStore:
         scans_columns: bool = True,
         slot: int | None = None,
         reads_one_state: bool = False,
+        reads_whole: bool = False,
+        is_fragment: bool = False,
         fragment_count: int = 1,
         has_all_data: bool = False,
         runtime_s: float = math.inf,
@@ -108,6 +111,8 @@ class NodeStore:
             scans_columns: whether column files also replace scans, and do not only serve searches.
             slot: that of the collections in `shards`; None if they are hashed.
             reads_one_state: whether all reads must see the same state.
+            reads_whole: whether they must see whole transactions.
+            is_fragment: whether `shards` are only some of those that have its collections.
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
@@ -116,6 +121,8 @@ class NodeStore:
         """
         self.transaction_limits = transaction_limits
         self._runtime_per_write_s = runtime_per_write_s
+        self._has_gathered = self._has_read_points = False
+        self._is_fragment = is_fragment
         self._fetches = 0
         self._abandoned_cursors: list[int] = []
         self._keys_max = math.inf
@@ -127,7 +134,9 @@ class NodeStore:
         """The query's value of `DATE_NOW()`, which its fragments share."""
         self.has_all_data = has_all_data
         self._channel = channel
-        self.view = QueryView(channel, shards, slot, open_snapshot, reads_one_state=reads_one_state)
+        self.view = QueryView(
+            channel, shards, slot, open_snapshot, reads_one_state=reads_one_state, reads_whole=reads_whole
+        )
         self._search_columns = columns
         self._columns = columns if scans_columns else None
         self._indexes = indexes
@@ -145,19 +154,38 @@ class NodeStore:
         self._progress.earns_time = bool(self._runtime_per_write_s)
         self._keys_max = memory_bytes_max // _MEMORY_PER_KEY
 
+    def later_reads(self, pattern: AccessPattern, *, may_find_collections: bool) -> LaterReads:
+        """Tell what the rest of the plan may read; if possible, leave it only its snapshot."""
+        view, has_one_source = self.view, pattern is not AccessPattern.JOIN
+        if not (view.reads_whole and view.reads_several) or (has_one_source and self._has_read_points):
+            return LaterReads.NONE
+        if self._has_gathered:
+            return LaterReads.FRAGMENTS if has_one_source else LaterReads.ANY
+        if self._is_fragment:
+            return LaterReads.NONE if has_one_source and view.is_complete else LaterReads.ANY
+        if self.has_all_data:
+            view.open()
+        if not view.is_complete:
+            return LaterReads.ANY
+        if may_find_collections:
+            view.cover_any()
+        return LaterReads.NONE
+
     def gather(self, source: int | None = None, *, may_end_early: bool = False) -> Iterator[FragmentRows]:
         """Yield the rows of the query's fragments as they arrive."""
+        self._has_gathered = True
         while True:
             request = Gather(self._channel.next_number(), None, source, self.now_ms, may_end_early)
             if (found := replies.GATHERING.decode(self._channel.call(request))) is None:
                 return
             yield found
 
-    def gather_task(self, task: bytes) -> Iterator[FragmentRows]:
+    def gather_task(self, task: bytes, *, reads_documents: bool) -> Iterator[FragmentRows]:
         """Run a search task on every data node, and yield its rows as they arrive."""
-        while (
-            found := replies.GATHERING.decode(self._channel.call(Gather(self._channel.next_number(), task)))
-        ) is not None:
+        while True:
+            request = Gather(self._channel.next_number(), task, reads_documents=reads_documents)
+            if (found := replies.GATHERING.decode(self._channel.call(request))) is None:
+                return
             yield found
             task = b""
 
@@ -171,7 +199,9 @@ class NodeStore:
         key = (namespace or self.namespace, name)
         if key not in self._collections:
             number = self._channel.next_number()
-            self._collections[key] = replies.COLLECTION.decode(self._channel.call(FindCollection(number, *key)))
+            found = self._collections[key] = replies.COLLECTION.decode(self._channel.call(FindCollection(number, *key)))
+            if found is not None:
+                self.view.admit(found)
         return self._collections[key]
 
     def collections(self) -> Sequence[Collection]:
@@ -335,7 +365,7 @@ class NodeStore:
     def routed_lookup(self, collection: Collection, lookup: RoutedLookup) -> RoutedMatches | None:
         """Read a unique or global index, in the snapshot if the query already has one or makes many lookups."""
         self.view.reads_several |= not lookup.is_one_read
-        if self._lookup_snapshot(collection) is not None:
+        if self.view.reads_one_state and self._lookup_snapshot(collection) is not None:
             return None  # with whole transactions, the local indexes miss no value that moves
         is_local = self.has_all_data and (self.view.is_open or self._routed.requests >= _FETCHES_PER_SNAPSHOT)
         found = self._routed.lookup(collection, lookup, self._complete_snapshot(collection) if is_local else None)
@@ -465,7 +495,7 @@ class NodeStore:
 
     def count(self, collection: Collection) -> int:
         """Count the entities of a collection."""
-        if (snapshot := self._lookup_snapshot(collection)) is not None:
+        if (snapshot := self._lookup_snapshot(collection)) is not None and not self._is_fragment:
             return snapshot.indexes.document_count(collection.id)
         return replies.NUMBER.decode(self._channel.call(CountEntities(self._channel.next_number(), collection)))
 
@@ -485,6 +515,7 @@ class NodeStore:
 
     def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
         """Read points of time series, page by page."""
+        self._has_read_points = True
         number = cursor = self._channel.next_number()
         has_more = True
         try:

@@ -55,13 +55,14 @@ class CommitClient(msgspec.Struct, eq=False):
         """Commit writes."""
         result = replies.COMMIT_RESULT.decode(self._channel.call(CommitRequest(self._channel.next_number(), commit)))
         if commit.atomicity is not Atomicity.ALL:
-            self._view.is_open = self._view.reads_one_state = False  # later reads must include these writes
+            # Later reads must include these writes.
+            self._view.is_open = self._view.reads_one_state = self._view.reads_whole = False
             if not all([collection.id for collection in commit.collections.values()]):
                 self._collections.clear()  # the commit has created the collection
             if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in result.outcomes]):
                 self._backoff.reset(written * self._runtime_per_write_s)
         elif commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
-            self._view.reads_one_state = False
+            self._view.reads_one_state = self._view.reads_whole = False
             self._view.is_open &= commit.reads is None  # the next part may read the same ranges
             self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
         return result

@@ -9,6 +9,7 @@ from threading import Event
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
+from server.tests.cluster.totals import totals
 from themis import ThemisClient
 
 pytestmark = pytest.mark.slow
@@ -18,9 +19,10 @@ _TRANSFER = """FOR a IN DOCUMENT(accounts, @keys)
 _BALANCES = """FOR a IN accounts LET pause = SLEEP(@pause)
   RETURN a.n % 2 ? a.balance : DOCUMENT(CONCAT("accounts/a", a.n, pause)).balance"""
 _SUM = "RETURN SUM(FOR n IN 0..5 RETURN DOCUMENT(CONCAT('accounts/a', n)).balance)"
+_KEYS = [f"a{n}" for n in range(6)]
 
 
-@pytest.mark.parametrize("options", [{"placement": "colocated"}, {"query_consistency": "snapshot"}], ids=str)
+@pytest.mark.parametrize("options", [{"placement": "colocated"}, {"placement": "hashed"}], ids=str)
 def test_no_default_query_sees_half_a_transfer(cluster: Cluster, options) -> None:
     def transfer(node) -> None:
         random = Random(node.id)
@@ -50,6 +52,8 @@ def test_no_default_query_sees_half_a_transfer(cluster: Cluster, options) -> Non
                 assert sum(post(node, "/query/aql", _BALANCES, pause=0.03)["results"]) == 600
                 balances = detached_rows(node)
                 assert sum(balances) == 600
+                with ThemisClient([node.endpoint], namespace="bank") as reader:
+                    assert totals(reader, _KEYS) == {600}
         finally:
             done.set()
         for writer in writers:

@@ -53,8 +53,8 @@ def test_placement_and_index_scope_are_set_and_shown(
     placement, shard = last_row("namespace create small --placement colocated")[-2:]
     assert (placement, shard[:6]) == ("colocated", "shard_")
     assert last_row("namespace create large")[-2:] == ["hashed", "-"]
-    assert last_row("namespace alter large --query-consistency snapshot")[-1] == "snapshot"
-    assert last_row("namespace alter large --query-consistency strong")[-2:] == ["hashed", "-"]
+    before = last_row("namespace alter large --no-auto-create-collections")
+    assert last_row("namespace alter large --auto-create-collections") != before
     tenants.root.ok("POST", "/namespaces/large/collections", {"name": "tickets", "model": "document"})
     last_row("index create large tickets owner at --scope global --stored title")
     assert last_row("index list large tickets")[:6] == ["owner_at", "persistent", "owner,", "at", "no", "global"]

@@ -17,7 +17,6 @@ from server.tests.integration.isolation import scripts
 from server.tests.integration.isolation.scripts import GATES, ROWS, Interface, Script, Step
 from themis import AsyncThemisClient
 from themis_server.coordinator.workers.data_service import QueryDataService
-from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica
@@ -66,21 +65,10 @@ class Schedule:
         self._keys = keys
         self._writers = writers
         self._readers = readers
-        self._lookups: dict[bytes, Gate] = {}
+        self._pauses: dict[str, Gate] = {}
         self._commands: dict[type, Gate] = {}
         self._blocked = asyncio.Event()
         self._intercept(monkeypatch)
-
-    def pause_at_resolution(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        """Pause a query when it resolves `GATES`, because one that reads a single state asks for no document."""
-        find = QueryDataService._find
-
-        async def delayed_find(service, request):
-            if request.name == GATES:
-                await [*self._lookups.values()][-1].pass_through()
-            return await find(service, request)
-
-        monkeypatch.setattr(QueryDataService, "_find", delayed_find)
 
     async def writer(self, *steps: Step) -> Party:
         """Run a script until it pauses, waits for a write intent, or ends."""
@@ -112,7 +100,7 @@ class Schedule:
     async def _begin(self, interface: Interface, steps: tuple[Step, ...], gate: Gate | None = None) -> Party:
         gate = gate or Gate()
         script = Script(steps, self._keys, gate.pass_through, f"gate-{next(_gate_numbers)}")
-        self._lookups[script.gate_uuid] = gate
+        self._pauses[f'"{GATES}/{script.gate}"'] = gate
         self._blocked.clear()
         task = asyncio.ensure_future(interface(self._db, script))
         # An intent that no test holds is resolved at once, so waiting for it is no place to stop.
@@ -128,7 +116,7 @@ class Schedule:
         return any(gate.reached.is_set() and not gate.opened.is_set() for gate in self._commands.values())
 
     def _intercept(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        transact, fetch = Shards.transact, ReadSession.fetch
+        transact, begin, find = Shards.transact, QueryDataService.__init__, QueryDataService._find
         propose_when_free, blocking_intents = LockQueue.propose_when_free, replica.blocking_intents
 
         async def delayed_transact(shards, commands, *rest):
@@ -137,10 +125,15 @@ class Schedule:
                     await gate.pass_through()
             return await transact(shards, commands, *rest)
 
-        async def delayed_fetch(session, collection, uuids):
-            if uuids in self._lookups:
-                await self._lookups[uuids].pass_through()
-            return await fetch(session, collection, uuids)
+        def begin_with_gates(service, services, request, *rest):
+            begin(service, services, request, *rest)
+            service.gates = [gate for name, gate in self._pauses.items() if name in request.text]
+
+        async def delayed_find(service, request):
+            """A query pauses when it resolves `GATES`, because one that has a view asks for no document."""
+            for gate in service.gates if request.name == GATES else ():
+                await gate.pass_through()
+            return await find(service, request)
 
         async def observed_queue(*arguments):
             self._blocked.set()
@@ -155,7 +148,8 @@ class Schedule:
             """Recovery would end a held transaction after some time."""
 
         monkeypatch.setattr(Shards, "transact", delayed_transact)
-        monkeypatch.setattr(ReadSession, "fetch", delayed_fetch)
+        monkeypatch.setattr(QueryDataService, "__init__", begin_with_gates)
+        monkeypatch.setattr(QueryDataService, "_find", delayed_find)
         monkeypatch.setattr(LockQueue, "propose_when_free", observed_queue)
         monkeypatch.setattr(replica, "blocking_intents", observed_intents)
         monkeypatch.setattr(TransactionRecovery, "resolve_once", leave_intents_open)

@@ -8,7 +8,6 @@ from itertools import takewhile
 from typing import Any, TypeAlias
 
 from themis import AsyncThemisClient, QueryError, TransactionConflict
-from themis_server._generated.names import uuid_of_name
 
 ROWS, GATES, LOG = "items", "gates", "log"
 _LOOP = """(
@@ -75,10 +74,6 @@ class Script:
     pause: Callable[[], Awaitable[None]]
     gate: str
     """A query pauses by looking up this name in `GATES`."""
-
-    @property
-    def gate_uuid(self) -> bytes:
-        return bytes.fromhex(uuid_of_name(self.gate).replace("-", ""))
 
 
 Interface: TypeAlias = Callable[[AsyncThemisClient, Script], Awaitable[list[Any] | None]]
@@ -162,6 +157,8 @@ async def _query(db: AsyncThemisClient, script: Script, last_operation: str) -> 
 
 
 def _read(step: Get | Select | Pause, script: Script) -> str:
+    if isinstance(step, Pause):  # a constant would have its collection resolved during planning
+        return f'DOCUMENT(NOOPT("{_id(step, script)}")).value'
     return f"({_select(step, script)})" if isinstance(step, Select) else f'DOCUMENT("{_id(step, script)}").value'
 
 

@@ -86,8 +86,6 @@ async def occurs(scenario, endpoint, writers, readers, *, as_in_a_cluster=True):
             schedule = Schedule(db, keys, writers, readers, monkeypatch)
             if as_in_a_cluster:
                 monkeypatch.setattr(ReadSession, "reads_one_state", False)
-            else:
-                schedule.pause_at_resolution(monkeypatch)
             async with asyncio.timeout(60):
                 return await scenario(schedule)
 

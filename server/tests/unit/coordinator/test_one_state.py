@@ -1,4 +1,4 @@
-"""On five nodes: the default consistency of a namespace, and a tenant's query on a node without its shard."""
+"""On five nodes: strong reads beside transactions, and a tenant's query on a node without its shard."""
 
 from __future__ import annotations
 
@@ -9,30 +9,42 @@ import pytest
 import pytest_asyncio
 from msgspec.structs import replace
 
-from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.coordinator.database import ServedState
 from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tenant_and_twin
-from server.tests.unit.inprocess import InProcess
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.config import Config
 from themis_server.coordinator.inline.statements import StatementCache
-from themis_server.coordinator.writes.atomic_requests import with_snapshot_default
+from themis_server.coordinator.request import ReadMode
+from themis_server.coordinator.workers.data_service import QueryDataService
+from themis_server.gateway import features
 from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.shards.scatter import Scatter
 from themis_server.metadata.catalog.access import UserRecord
-from themis_server.metadata.catalog.records import NamespaceOptions
+from themis_server.observability.metrics import value_of
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard.snapshots import views as snapshot_views
+from themis_server.worker.protocol.messages import LaterReads
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 _USERS = "FOR n IN 1..9 RETURN n < 5 ? DOCUMENT('users/u1').round : DOCUMENT(CONCAT('users/u', n)).round"
+_NEXT_ROUND = "FOR u IN users FILTER u.n < 10 UPDATE u WITH {round: u.round + 1} IN users"
+_FIRST = "LET first = DOCUMENT('users/u1') "
+_CHAINS = [
+    _FIRST + "RETURN PUSH(DOCUMENT(users, FOR n IN 2..9 RETURN CONCAT('u', n * first.n))[*].round, first.round)",
+    _FIRST + "RETURN PUSH(FOR u IN users FILTER u.n > first.n AND u.n < 10 RETURN u.round, first.round)",
+    _FIRST
+    + """LET rounds = PUSH(FOR u IN users FILTER u.n > first.n AND u.n < 10 RETURN u.round, first.round)
+      INSERT {rounds} INTO reports RETURN NEW.rounds""",
+]
+"""The second read depends on the first, and so follows it."""
 _parser = QueryRequestParser(Config().query, StatementCache(), strict_json=False)
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def tenant(tmp_path_factory):
     async with tenant_and_twin(tmp_path_factory.mktemp("one-state")) as made:
-        await made.leader.node.catalog.alter_namespace("twin", NamespaceOptions(query_consistency="snapshot"))
         await made.outsider.node.catalog.confirm_all()
         yield made
 
@@ -52,22 +64,94 @@ async def states_seen(tenant, request, first) -> int:
     return len(set(rows))
 
 
-@pytest.mark.parametrize(("options", "states"), [({}, 1), ({"consistency": "strong"}, 2)])
-async def test_the_default_applies_unless_the_caller_chooses(tenant, options, states, monkeypatch):
+def restarts(node) -> dict[str, float]:
+    return {mode.name: value_of(node.instruments.query_restarts.labels(mode.name.lower())) for mode in ReadMode}
+
+
+def write_after_each_read(tenant, monkeypatch, text, times) -> list[None]:
+    """Let a statement commit after each of the outsider's first reads of shards; return a list that counts them."""
+    done, shards = [], tenant.outsider.node.gateway.scanner._shards
+
+    def overtaken(read):
+        async def call(self, *arguments, **options):
+            found = await read(self, *arguments, **options)
+            # A statement that writes also validates its reads by key, so it needs some peace in the end.
+            is_live = not any(getattr(getattr(one, "consistency", one), "snapshot", None) for one in arguments)
+            if getattr(self, "_shards", self) is shards and is_live and len(done) < times:
+                done.append(None)
+                await tenant.leader.run(text, namespace="twin", atomic=True)
+            return found
+
+        return call
+
+    for owner, name in ((Shards, "read_many"), (Shards, "pages"), (Scatter, "probe")):
+        monkeypatch.setattr(owner, name, overtaken(getattr(owner, name)))
+    return done
+
+
+@pytest.mark.parametrize("times", [1, 100])
+@pytest.mark.parametrize("text", _CHAINS)
+async def test_a_query_that_meets_a_part_of_a_transaction_starts_again(tenant, text, times, monkeypatch):
+    monkeypatch.setattr(tenant.outsider.manager._modes, "_has_recent", False)
+    for _ in range(2):  # on a worker, and then inline
+        before = restarts(tenant.outsider)
+        with monkeypatch.context() as patch:
+            done = write_after_each_read(tenant, patch, _NEXT_ROUND, times)
+            (rounds,) = await tenant.rows(text, namespace="twin")
+        assert done
+        assert len(set(rounds)) == 1
+        assert sum(restarts(tenant.outsider).values()) > sum(before.values())
+        assert times == 1 or restarts(tenant.outsider)["SNAPSHOT"] == before["SNAPSHOT"] + 1
+        tenant.outsider.manager._modes._recent.clear()
+        await tenant.rows(text, namespace="twin")
+
+
+async def test_a_query_sees_one_version_of_a_document_that_it_reads_twice(tenant, monkeypatch):
+    write_after_each_read(tenant, monkeypatch, "UPDATE 'u9' WITH {noise: RAND()} IN users", 100)
+    text = """LET first = DOCUMENT('users/u9')
+      FOR again IN users FILTER again.n == first.n RETURN again.noise == first.noise"""
+    assert await tenant.rows(text, namespace="twin") == [True]
+
+
+async def test_writes_to_other_collections_restart_nothing(tenant, monkeypatch):
+    before = restarts(tenant.outsider)
+    done = write_after_each_read(tenant, monkeypatch, "FOR n IN 1..9 INSERT {n} INTO others", 100)
+    await tenant.rows(_CHAINS[0], namespace="twin")
+    assert (len(done) > 1, restarts(tenant.outsider)) == (True, before)
+
+
+async def test_a_cursor_whose_later_reads_are_unknown_takes_a_snapshot(tenant, monkeypatch):
+    settle = QueryDataService.settle_reads
+
+    def too_large(service, later):
+        return settle(service, LaterReads.ANY if service.reads_whole and not service.wrote else later)
+
+    monkeypatch.setattr(QueryDataService, "settle_reads", too_large)
+    monkeypatch.setattr(snapshot_views, "VIEWS_MAX", 0)
+    request, before = parsed(_USERS + " /* large */", "twin"), restarts(tenant.outsider)
+    assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == 1
+    assert restarts(tenant.outsider) == before | {"SNAPSHOT": before["SNAPSHOT"] + 1}
+
+
+@pytest.mark.parametrize(("options", "states"), [({}, 1), ({"consistency": "eventual"}, 2)])
+async def test_the_batches_of_a_strong_cursor_agree(tenant, options, states, monkeypatch):
     monkeypatch.setattr(ReadSession, "scatters", False)  # it would read the later rows ahead
     request = parsed(_USERS, "twin", **options)
     assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == states
 
 
-async def test_the_default_applies_only_to_readers_of_the_namespace(tenant, monkeypatch):
-    gateway = tenant.outsider.node.gateway
+async def test_the_option_of_release_0_7_holds_until_the_upgrade_is_finalized(tenant, monkeypatch):
+    gateway, modes = tenant.outsider.node.gateway, tenant.outsider.manager._modes
+    monkeypatch.setattr(modes, "_snapshot_namespaces", {"twin"})
+    assert not modes.first(parsed("RETURN 1", "twin")).is_snapshot
+    monkeypatch.setattr(features, "is_enabled", lambda feature, topology: False)
     monkeypatch.setattr(gateway.access.records, "mode", "enforced")
     for user, namespace in (("ann", "twin"), ("bob", "app")):
         monkeypatch.setitem(
             gateway.access.records.users, user, UserRecord("1", 0, grants=(Grant(namespace, "reader"),))
         )
-        request = replace(parsed(_USERS, "twin"), principal=Principal(user, "1"))
-        assert with_snapshot_default(request, gateway).is_snapshot == (namespace == "twin")
+        request = replace(parsed("RETURN 1", "twin"), principal=Principal(user, "1"))
+        assert modes.first(request).is_snapshot == (namespace == "twin")
 
 
 async def test_a_statement_that_writes_is_not_refused(tenant):
@@ -75,7 +159,7 @@ async def test_a_statement_that_writes_is_not_refused(tenant):
 
 
 @pytest.mark.parametrize(("namespace", "atomic"), [("twin", False), ("app", True)])
-async def test_a_detached_query_gets_its_snapshot(tenant, namespace, atomic):
+async def test_a_detached_query_reads_one_state(tenant, namespace, atomic):
     request = parsed(_USERS, namespace, atomic=atomic)
     query = await tenant.outsider.manager.register(request)
     assert await states_seen(tenant, request, await query.first()) == 1
@@ -91,12 +175,6 @@ async def test_a_node_without_the_shard_reads_one_state_of_a_tenant(tenant, scat
     first = await tenant.outsider.manager.run(request)
     assert {node for node, method in tenant.calls() if "snapshot" in method} == {tenant.leader.id}
     assert await states_seen(tenant, request, first) == 1
-
-
-async def test_the_default_level_is_not_stored():
-    async with InProcess() as node:
-        await run_operation(node, "createNamespace", body={"name": "app", "options": {"query_consistency": "strong"}})
-        assert node.catalog.namespace("app").record.options == NamespaceOptions()
 
 
 @pytest.mark.parametrize("is_script", [True, False])

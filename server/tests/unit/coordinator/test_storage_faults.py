@@ -53,16 +53,13 @@ async def test_the_node_serves_one_state(server, monkeypatch, is_damaged):
 
 
 @pytest.mark.parametrize("step", ["open", "read"])
-async def test_without_a_snapshot_the_query_warns(server, monkeypatch, step):
+async def test_without_a_snapshot_the_reads_are_validated(server, monkeypatch, step):
     if step == "open":
         monkeypatch.setattr(Snapshots, "acquire", AsyncMock(side_effect=lock_timeout("shard_001")))
     else:
         monkeypatch.setattr(SnapshotViews, "read", Mock(side_effect=data_damaged()))
 
-    states, (warning,) = await states_and_warnings(server)
-
-    assert states == 2
-    assert "part of a transaction" in warning
+    assert await states_and_warnings(server) == (1, [])
 
 
 async def test_a_weak_read_has_no_guarantee_to_lose(server):

@@ -78,5 +78,5 @@ class ShardedStore(MemoryStore):
     def owners(self, collection, uuids):
         return list(map(_shard_of, uuids))
 
-    def gather_task(self, task):
+    def gather_task(self, task, *, reads_documents):
         raise AssertionError("it has no search indexes")

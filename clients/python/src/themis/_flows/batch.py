@@ -3,7 +3,7 @@
 Items are packed into requests below the server's limits, and their outcomes reassembled in input order. A batch is not
 a transaction: each item succeeds or fails independently, and item failures are reported in `BatchResult`, not raised.
 
-Reads are grouped by the leader of their shard (or by a nearby replica) and sent concurrently. Writes are split by size
+Weak reads are grouped by a nearby replica of their shard, and sent concurrently. Writes are split by size
 only, so that a repeated batch has the same requests under any topology. They are sent one request at a time, until a
 response shows that no constraint makes their order matter. Writes that the caller declares unordered are grouped like
 reads, which saves forwarding them, unless they have the caller's key.
@@ -12,7 +12,9 @@ Items that failed transiently (no leader, moved to another shard, response too l
 deadline. If their request's idempotency key may be used more than once, the whole request is resent under it: an item
 that is sent under two keys can be written twice.
 
-Each request reads its own snapshot, so a snapshot read is never split, and none of its items is retried alone.
+Each request reads its own snapshot, so a snapshot read is never split, and none of its items is retried alone. A strong
+read is not either, because only one request sees whole transactions. If it does not fit one, its requests share the
+snapshot of a read-only transaction.
 """
 
 from __future__ import annotations
@@ -30,6 +32,7 @@ from themis._core.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_limiter import RetryLimiter
 from themis._core.retry_loop import perform
+from themis._flows import transaction_tokens
 from themis._flows.batch_items import (
     Item,
     ItemEncoder,
@@ -66,6 +69,7 @@ BATCH_BYTES_MAX: Final = 8 * 1024 * 1024
 # `{"items":[` and `]}`, and a little: what a request has beyond its items.
 _ENVELOPE_BYTES: Final = 32
 _TOPOLOGY_TIMEOUT_S: Final = 5.0
+_BEGIN_MIN_S: Final = 0.001
 _UNKNOWN: Final = "outcome_unknown"
 _RESPONSE_FULL: Final = "batch_response_limit"
 # Item errors that suggest the cached leaders are stale.
@@ -86,7 +90,7 @@ class _Job(msgspec.Struct, frozen=True):
 
     `independent`: no URN occurs twice, or order is irrelevant, so requests may run concurrently and items may be
     retried. `to_leader`: replicas could not serve the remaining items. `resolves_unknown`: an item with an unknown
-    outcome has its request resent.
+    outcome has its request resent. `is_whole`: all items are read by one request, also when some are retried.
     """
 
     operation: Operation
@@ -100,6 +104,7 @@ class _Job(msgspec.Struct, frozen=True):
     to_leader: bool = False
     has_callers_key: bool = False
     resolves_unknown: bool = False
+    is_whole: bool = False
     ordered: bool = True
 
 
@@ -153,8 +158,35 @@ def batch_get(
     )
     tracker = OutcomeTracker(keys)
     items = encode_items(address, lambda _, urn, __: b'"%b"' % urn.encode(), tracker)
-    yield from _run(core, job, items, tracker)
+    if snapshot is not None or read.is_snapshot or read.any_replica or len(items) < 2:
+        yield from _run(core, job, items, tracker)
+    elif not (yield from _read_in_one_request(core, job, items, tracker)):
+        yield from _read_in_snapshot(core, job, items, tracker)
     return tracker.read_result()
+
+
+def _read_in_one_request(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> Flow[bool]:
+    """Return False if the request or its response is too large."""
+    if len(_chunks(items)) > 1:
+        return False
+    try:
+        yield from _run(core, msgspec.structs.replace(job, is_whole=True), items, tracker)
+    except TooLarge:
+        return False
+    return not any(tracker.code(item) == _RESPONSE_FULL for item in items)
+
+
+def _read_in_snapshot(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> Flow[None]:
+    token = yield from transaction_tokens.open_snapshot(core, max(job.deadline - core.clock(), _BEGIN_MIN_S))
+    tracker.has_response, tracker.errors = False, []
+    try:
+        yield from _run(
+            core, msgspec.structs.replace(job, headers={**job.headers, "Themis-Transaction": token}), items, tracker
+        )
+    except ThemisError:
+        yield from transaction_tokens.release(core, token)
+        raise
+    yield from transaction_tokens.release(core, token)
 
 
 def batch_put(
@@ -282,7 +314,7 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: Outcom
         round_number += 1
         failed = [(result, again) for result in _unpack(results) if (again := _record_outcomes(job, result, tracker))]
         pending = [item for _, again in failed for item in again]
-        if not pending:
+        if not pending or (job.is_whole and any(tracker.code(item) == _RESPONSE_FULL for item in pending)):
             return
         if job.operation.idempotent:
             job = msgspec.structs.replace(job, to_leader=True)  # all retries go to the leaders
@@ -301,7 +333,7 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: Outcom
         allowed_s = limiter.next_wait_s(codes, tracker.retry_after_s(pending), began, job.deadline)
         if allowed_s is None:
             return
-        wait_s = allowed_s
+        wait_s, pending = allowed_s, attempted if job.is_whole else pending
         if codes & _MOVED_CODES:
             core.refresh_wanted()
 
@@ -388,7 +420,7 @@ def _nearby_replica(core: Core, item_hash: int, chosen: dict[Endpoint | None, li
 
 
 def _requests_by_node(core: Core, job: _Job, items: list[Item]) -> list[_Request]:
-    if job.read.is_snapshot:
+    if job.read.is_snapshot or job.is_whole:
         return [_Request(items)]
     groups = _by_node(core, items, near=job.read.any_replica and not job.to_leader)
     return [_Request(chunk, "0", node) for node, group in groups.items() for chunk in _chunks(group)]
@@ -449,7 +481,7 @@ def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]
     try:
         reply = yield from perform(core, call)
     except TooLarge as error:
-        if len(chunk) == 1 or error.code == "document_too_large" or job.read.is_snapshot:
+        if len(chunk) == 1 or error.code == "document_too_large" or job.read.is_snapshot or job.is_whole:
             raise
         # This server's limit is lower than the default.
         middle = len(chunk) // 2

@@ -65,11 +65,14 @@ def call_operation(
     key: IdempotencyKey = False,
     began: float | None = None,
     long_poll: CancellationToken | None = None,
+    snapshot: str | None = None,
 ) -> Flow[_T]:
     """Call an operation and decode its response. Pass `key=False` unless it accepts an idempotency key."""
     operation = OPERATION[operation_id]
     headers = key_header(core, key)
     repeatable = operation.idempotent or bool(headers)
+    if snapshot is not None:
+        headers["Themis-Transaction"] = snapshot
     if isinstance(body, DetachedQueryRequest):
         body = _with_client_options(core, body)
     if isinstance(body, SearchRequest):

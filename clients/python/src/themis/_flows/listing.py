@@ -154,6 +154,7 @@ def list_page(
     cursor: str | None,
     read: ReadOptions,
     timeout_s: float | None,
+    snapshot: str | None = None,
 ) -> Flow[EntityList]:
     """One page of GET /namespaces/{namespace}/collections/{collection}/entities."""
     return call_operation(
@@ -164,6 +165,7 @@ def list_page(
         path={"namespace": namespace, "collection": check_name(name, "collection")},
         query={"limit": page_size, "include": None if include == "doc" else include, "cursor": cursor},
         read=read,
+        snapshot=snapshot,
     )
 
 

@@ -26,7 +26,7 @@ from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Flow
 from themis._core.options import STRONG, check_choice
 from themis._core.retry_loop import perform
-from themis._flows import batch, entities, queries
+from themis._flows import batch, entities, queries, transaction_tokens
 from themis._flows.calls import decode_body, key_header
 from themis._flows.document_codec import DocumentCodec
 from themis._flows.document_queries import DocumentQueries, UpdateOperators
@@ -300,7 +300,7 @@ class Attempt:
         """Release the snapshot or the reservation, if the attempt still has one."""
         token, self._token = self._token, None
         if token is not None:
-            yield from transaction_requests.release(self.core, token)
+            yield from transaction_tokens.release(self.core, token)
 
     def footprint(self, conflicts: int, duration_ms: int) -> TransactionRetry:
         """The request to reserve all that the attempt has read and written."""
@@ -425,7 +425,7 @@ class Attempt:
 
     def _snapshot(self) -> Flow[str]:
         if self._token is None:
-            self._token = yield from transaction_requests.open_snapshot(self.core)
+            self._token = yield from transaction_tokens.open_snapshot(self.core)
         return self._token
 
     def _load_all(self, wanted: Sequence[Address]) -> Flow[TransactionBuffer]:

@@ -13,19 +13,19 @@ from themis._core.options import STRONG
 from themis._core.retry_loop import perform
 from themis._flows import queries
 from themis._flows.calls import decode_body
+from themis._flows.transaction_tokens import RELEASE_TIMEOUT_S, token_call
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
 from themis._transactions.buffer import StatementWrite, TransactionBuffer
 from themis.errors import ApiError, ThemisError
 from themis.hooks import logger
 from themis.placement import key_hash
 
-__all__ = ["open_snapshot", "release", "renew", "reserve", "run_statement"]
+__all__ = ["renew", "reserve", "run_statement"]
 
 _T = TypeVar("_T")
 
 _QUERY: Final = OPERATION["queryInTransaction"]
 _MEMBERS: Final = {"queryAql": "statement", "readDocuments": "read", "writeDocuments": "write"}
-_RELEASE_TIMEOUT_S: Final = 2.0
 
 
 class _Effects(msgspec.Struct):
@@ -90,19 +90,9 @@ def run_statement(
     return result
 
 
-def open_snapshot(core: Core) -> Flow[str]:
-    """Begin a read-only transaction, and return its token."""
-    call = _call(core, "beginTransaction", TransactionBegin(read_only=True), core.options.timeout_s)
-    reply = yield from perform(core, call)
-    token = decode_body(reply, TransactionHandle).token
-    if token is None:
-        raise reply.malformed("it has no token")
-    return token
-
-
 def reserve(core: Core, retry: TransactionRetry, timeout_s: float) -> Flow[TransactionHandle]:
     """Reserve what the last attempt used. There is no token if that fails: a rerun is correct without it."""
-    call = _call(core, "beginTransaction", TransactionBegin(retry=retry), timeout_s)
+    call = token_call(core, "beginTransaction", TransactionBegin(retry=retry), timeout_s)
     try:
         reply = yield from perform(core, msgspec.structs.replace(call, retries_max=0, is_long_running=True))
         return decode_body(reply, TransactionHandle)
@@ -113,26 +103,10 @@ def reserve(core: Core, retry: TransactionRetry, timeout_s: float) -> Flow[Trans
 
 def renew(core: Core, token: str) -> Flow[bool]:
     """Renew the lease of a reservation, and return whether that succeeded."""
-    call = _call(core, "renewTransaction", TransactionHandle(token=token), _RELEASE_TIMEOUT_S)
+    call = token_call(core, "renewTransaction", TransactionHandle(token=token), RELEASE_TIMEOUT_S)
     try:
         yield from perform(core, msgspec.structs.replace(call, retries_max=0))
     except ThemisError:
         logger.debug("the reservation of a transaction was not renewed", exc_info=True)
         return False
     return True
-
-
-def release(core: Core, token: str) -> Flow[None]:
-    """Release a snapshot or a reservation. If that fails, it expires by itself."""
-    call = _call(core, "rollbackTransaction", TransactionHandle(token=token), _RELEASE_TIMEOUT_S)
-    try:
-        yield from perform(core, msgspec.structs.replace(call, retries_max=0))
-    except ThemisError:
-        logger.debug("the token of a transaction was not released", exc_info=True)
-
-
-def _call(core: Core, operation_id: str, body: msgspec.Struct, timeout_s: float) -> Call:
-    operation, headers = OPERATION[operation_id], {"Content-Type": "application/json"}
-    return Call(
-        operation, operation.path, timeout_s, headers, msgspec.json.encode(body), namespace=core.options.namespace
-    )

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Final
 
 import msgspec
 
@@ -11,7 +10,7 @@ from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest,
 from themis_server.api.batch_items import parse_deletes, parse_puts
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, decode_body
-from themis_server.api.consistency import consistency_of, multi_shard_headers
+from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
 from themis_server.api.problems import item_error
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -19,13 +18,11 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.transactions.tokens import decode_snapshot
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
 _encode = msgspec.json.Encoder().encode
-_TRANSACTION_HEADER: Final = "Themis-Transaction"
 _get_decoder = msgspec.json.Decoder(BatchGetRequest)
 _put_decoder = msgspec.json.Decoder(BatchPutRequest)
 _delete_decoder = msgspec.json.Decoder(BatchDeleteRequest)
@@ -36,7 +33,7 @@ class BatchHandlers:
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._batches = gateway.batches
-        self._snapshots = gateway.snapshots
+        self._atomic_reads = gateway.atomic_reads
         self._pinned = gateway.pinned_snapshots
         self._context = gateway.context
         self._rules = rules
@@ -54,10 +51,10 @@ class BatchHandlers:
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
         call.use_urns(request.urns)
-        if (token := call.header_list(_TRANSACTION_HEADER)) is not None:
-            consistency = await self._pinned.use(decode_snapshot(token, _TRANSACTION_HEADER))
-        async with self._snapshots.for_reads(consistency) as consistency:
-            results, sources = await self._batches.read(self._context(consistency, call.principal), request.urns)
+        consistency = await in_transaction(call, consistency, self._pinned)
+        results, sources = await self._atomic_reads.read(
+            consistency, lambda level: self._batches.read(self._context(level, call.principal), request.urns)
+        )
         parts: list[bytes] = []
         size = 0
         for urn, stored, error in results:

@@ -13,7 +13,7 @@ from themis_server._generated.urn import UrnPrefix, uuid_from_bytes, uuid_to_byt
 from themis_server.api.call import Call
 from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body, decode_cursor, encode_cursor
-from themis_server.api.consistency import consistency_of, multi_shard_headers
+from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
 from themis_server.api.foreign_keys import referrer_models
 from themis_server.api.previews import preview
 from themis_server.api.response import Response
@@ -25,6 +25,7 @@ from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.reads.scan import Page
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata.catalog.catalog import Catalog, Collection, TransactionExtras
 from themis_server.metadata.catalog.records import (
@@ -104,7 +105,7 @@ class CatalogHandlers:
         raw = await call.body()
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
         call.namespaces = (body.name,)
-        options = self._namespace_options(self._namespace_defaults, body.options)
+        options = _merge_options(self._namespace_defaults, body.options)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             slot = self._gateway.placement.new_slot(None if body.placement is msgspec.UNSET else body.placement)
@@ -113,7 +114,7 @@ class CatalogHandlers:
             await self._catalog.add_namespace(body.name, record, record_outcome(outcome))
             return outcome
 
-        return await self._announced(body.name, await run_idempotent(self._changes, call, raw, create))
+        return await run_idempotent(self._changes, call, raw, create)
 
     async def get_namespace(self, call: Call) -> Response:
         """Describe a namespace."""
@@ -131,27 +132,13 @@ class CatalogHandlers:
 
         async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             old = self._catalog.namespace(name)
-            options = self._namespace_options(old.record.options, body.options)
+            options = _merge_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._namespace(changed)))
             await self._catalog.alter_namespace(name, options, record_outcome(outcome))
             return outcome
 
-        return await self._announced(name, await run_idempotent(self._changes, call, raw, alter))
-
-    def _namespace_options(
-        self, old: NamespaceOptions, change: models.NamespaceOptionsChange | msgspec.UnsetType
-    ) -> NamespaceOptions:
-        options: NamespaceOptions = _merge_options(old, change)
-        if not options.defaults_to_snapshot:
-            return msgspec.structs.replace(options, query_consistency=msgspec.UNSET)
-        return options
-
-    async def _announced(self, name: str, response: Response) -> Response:
-        """Respond once the other nodes know that a namespace needs snapshots: no read would tell them."""
-        if name in self._catalog.snapshot_namespaces:
-            await self._collections.broadcast.await_nodes()
-        return response
+        return await run_idempotent(self._changes, call, raw, alter)
 
     async def drop_namespace(self, call: Call) -> Response:
         """Drop a namespace; with `force`, also its collections and their data."""
@@ -171,7 +158,6 @@ class CatalogHandlers:
             name=namespace.name,
             options=models.NamespaceOptions(
                 auto_create_collections=record.options.auto_create_collections,
-                query_consistency="snapshot" if record.options.defaults_to_snapshot else None,
             ),
             created_at=time_of(record.created_ms),
             placement="hashed" if slot is None else "colocated",
@@ -311,8 +297,11 @@ class CatalogHandlers:
 
     async def count_collection(self, call: Call) -> Response:
         """Count a collection, shard by shard."""
-        async with self._gateway.snapshots.for_reads(consistency_of(call, call.query())) as consistency:
-            counts, sources = await self._listing.count(await self._resolve(call, consistency))
+
+        async def read(consistency: Consistency) -> tuple[dict[str, int], Provenance]:
+            return await self._listing.count(await self._resolve(call, consistency))
+
+        counts, sources = await self._gateway.atomic_reads.read(consistency_of(call, call.query()), read)
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
         return Response(200, _encode(body), multi_shard_headers(sources))
@@ -329,8 +318,13 @@ class CatalogHandlers:
             after = None if cursor is None else _uuid_position(decode_cursor(str(cursor), scope))
             return handle.collection, scope, await self._listing.page(handle, after, limit)
 
-        handle = await self._resolve(call, consistency_of(call, query))
-        collection, scope, page = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
+        async def read_at(consistency: Consistency) -> tuple[tuple[Collection, str, Page], Provenance]:
+            handle = await self._resolve(call, consistency)
+            found = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
+            return found, found[2].provenance
+
+        requested = await in_transaction(call, consistency_of(call, query), self._gateway.pinned_snapshots)
+        (collection, scope, page), _ = await self._gateway.atomic_reads.read(requested, read_at)
         prefix = collection.prefix.text
         include = str(query["include"])
         items = [_listed_entity(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]

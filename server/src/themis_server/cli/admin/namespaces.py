@@ -24,7 +24,6 @@ _COLUMNS: Final = (
     Column("PLACEMENT", lambda row: row.get("placement", "hashed")),
     Column("SHARD", lambda row: row.get("shard")),
 )
-_CONSISTENCY: Final = Column("QUERY CONSISTENCY", lambda row: row["options"].get("query_consistency", "strong"))
 
 
 def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
@@ -40,11 +39,6 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
             "--auto-create-collections",
             action=argparse.BooleanOptionalAction,
             help="whether a first write creates its collection (initially: catalog.auto_create_collections)",
-        )
-        command.add_argument(
-            "--query-consistency",
-            choices=("strong", "snapshot"),
-            help="the consistency of queries that only read and choose none (initially: strong)",
         )
     create.add_argument(
         "--placement",
@@ -73,14 +67,14 @@ def create_namespace(client: Client, options: argparse.Namespace) -> int:
 def alter_namespace(client: Client, options: argparse.Namespace) -> int:
     """Change the options of a namespace."""
     if not (given := _given_options(options)):
-        raise AdminError("nothing to change; pass --query-consistency or --[no-]auto-create-collections")
+        raise AdminError("nothing to change; pass --[no-]auto-create-collections")
     altered = client.request("PATCH", f"/namespaces/{quote(options.namespace, safe='')}", {"options": given})
     return _print(altered, [altered], options)
 
 
 def _given_options(options: argparse.Namespace) -> dict[str, Any]:
-    names = ("auto_create_collections", "query_consistency")
-    return {name: value for name in names if (value := getattr(options, name)) is not None}
+    value = options.auto_create_collections
+    return {} if value is None else {"auto_create_collections": value}
 
 
 def list_namespaces(client: Client, options: argparse.Namespace) -> int:
@@ -107,6 +101,5 @@ def drop_namespace(client: Client, options: argparse.Namespace) -> int:
 
 
 def _print(document: Any, rows: Sequence[Mapping[str, Any]], options: argparse.Namespace) -> int:
-    has_default = any("query_consistency" in row["options"] for row in rows)
-    text = table(rows, (*_COLUMNS, _CONSISTENCY) if has_default else _COLUMNS, wide=False) if rows else "no namespaces"
+    text = table(rows, _COLUMNS, wide=False) if rows else "no namespaces"
     return print_text(render(document, options.output, lambda wide: text))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Any, Final
 
@@ -38,14 +38,21 @@ class DetachedExecution:
     """Runs one detached query as a job, and records its progress and outcome. Event loop only."""
 
     def __init__(
-        self, query: RunningQuery, request_digest: bytes, rows: StoredRows, node_id: str, now_s: Callable[[], float]
+        self,
+        query: RunningQuery,
+        request_digest: bytes,
+        rows: StoredRows,
+        node_id: str,
+        now_s: Callable[[], float],
+        restart: Callable[[RunningQuery], Awaitable[RunningQuery]],
     ) -> None:
         self._source: RunningQuery | DetachedStatus = query
         """The query until it ends, and then only its outcome, which frees its parameters and its last batch."""
         self._request_digest = request_digest
         self._node_id = node_id
         self._now_s = now_s
-        self._is_recorded = False
+        self._restart = restart
+        self._is_stopped = self._is_recorded = False
         self._may_write = query.request.may_write
         self.job: Execution | None = None
         self.rows = rows
@@ -80,6 +87,7 @@ class DetachedExecution:
         return task
 
     async def _stop(self, work: asyncio.Task[None], record: StatusRecord, execution: Execution) -> None:
+        self._is_stopped = True
         if isinstance(self._source, RunningQuery):
             job = execution.job
             self._source.stop(failures.stopped(job.error) if job.has_failed else failures.stopped())
@@ -101,7 +109,10 @@ class DetachedExecution:
 
     async def _execute(self, query: RunningQuery) -> None:
         try:
-            extra = await self._fetch_all(query)
+            while (extra := await self._fetch_all(query)) is None:
+                assert self.job is not None
+                query = self._source = await self._restart(query)
+                query.serve = partial(serve_paced, query.data, self.job)
         except Exception as cause:
             error = cause if isinstance(cause, ThemisServerError) else failures.unexpected(cause, query.query_id)
             query.stop(error, "failed")
@@ -121,10 +132,16 @@ class DetachedExecution:
                 warnings=tuple([(warning["code"], warning["message"]) for warning in extra["warnings"]]),
             )
 
-    async def _fetch_all(self, query: RunningQuery) -> dict[str, Any]:
-        if not query.is_active:
+    async def _fetch_all(self, query: RunningQuery) -> dict[str, Any] | None:
+        """Return the last `QueryExtra`; None if the query must start again."""
+        if self._is_stopped or not query.is_active:
             raise failures.stopped()
-        batch = await query.first()
+        try:
+            batch = await query.first()
+        except ThemisServerError as error:
+            if query.data.is_fractured and error.code == ErrorCode.SNAPSHOT_LOST:
+                return None
+            raise
         while True:
             decoded = _decode(batch.body)
             self.rows.append(decoded.results)

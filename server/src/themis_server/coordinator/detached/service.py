@@ -121,7 +121,9 @@ class DetachedQueries:
         if query_id in self._executions:
             query.stop(failures.stopped())
             return None
-        execution = DetachedExecution(query, request_digest, StoredRows(self._spill), self._routing.me, self._now_s)
+        execution = DetachedExecution(
+            query, request_digest, StoredRows(self._spill), self._routing.me, self._now_s, self._manager.restart
+        )
         self._executions[query_id] = execution  # first, or a reader of the record would find the query lost
         try:
             is_created = await record.create(execution.status())

@@ -31,6 +31,7 @@ from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import Number
 from themis_server.query.execution.writer import without_system
 from themis_server.security.rights import Principal, Role
+from themis_server.shard.consistency.read_guard import Consistency
 
 
 class _Effects(msgspec.Struct, omit_defaults=True):
@@ -100,8 +101,6 @@ class DocumentRunner:
     async def _query(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
         """Run the query. A missing collection counts as empty, unless an earlier page came from it."""
         shape, reads_storage = statement.result, request.transaction is None and not request.is_snapshot
-        if request.inherits_consistency and request.namespace in self._gateway.catalog_sync.catalog.snapshot_namespaces:
-            reads_storage = False  # a listing reads each shard at its own moment
         try:
             if isinstance(shape, PageShape) and shape.is_listing and reads_storage:
                 return await waiter(self._list(statement.collection, shape, request))
@@ -122,14 +121,19 @@ class DocumentRunner:
 
     async def _list(self, collection: QualifiedName, shape: PageShape, request: QueryRequest) -> FirstResponse:
         gateway, began_s = self._gateway, self._now_s()
-        handle = await gateway.resolve(collection, Action.READ, request.consistency, request.principal)
-        rows, size, provenance = list[Raw](), 0, Provenance(gateway.routing.me)
-        async with aclosing(listed_rows(gateway.scanner, handle, shape, provenance)) as listed:
-            async for row in listed:
-                if size > self._page_bytes_max:
-                    raise self._page_too_large(shape)
-                rows.append(row)
-                size += len(row)
+
+        async def read(consistency: Consistency) -> tuple[list[Raw], Provenance]:
+            handle = await gateway.resolve(collection, Action.READ, consistency, request.principal)
+            rows, size, provenance = list[Raw](), 0, Provenance(gateway.routing.me)
+            async with aclosing(listed_rows(gateway.scanner, handle, shape, provenance)) as listed:
+                async for row in listed:
+                    if size > self._page_bytes_max:
+                        raise self._page_too_large(shape)
+                    rows.append(row)
+                    size += len(row)
+            return rows, provenance
+
+        rows, provenance = await gateway.atomic_reads.read(request.consistency, read)
         result = self._result(rows, self._now_s() - began_s, scanned=len(rows))
         return FirstResponse(_encode(result), session.render(provenance.session))
 

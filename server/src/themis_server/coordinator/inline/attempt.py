@@ -142,6 +142,8 @@ class InlineAttempt:
                     transaction=request.transaction,
                 )
             )
+            time_slice.is_active = False
+            store.stamp_view()
         except Suspension as suspension:
             self._resume, self._generation = (
                 suspension.resume,
@@ -177,6 +179,7 @@ class InlineAttempt:
             if run.scatter is not None and store.reads_one_state:
                 raise NeedsWorker  # each round of probes would see another state
             store.reads_several = True
+            execution.reads.reads_several = request.is_stamped or request.reads_whole
         if self._seed and plan.depends_on is None:
             run.random = run.key_random = Random(self._seed)
         if request.is_script and execution.is_queued:

@@ -20,6 +20,7 @@ import msgspec
 
 from themis_server.admission.token_bucket import TokenBucket
 from themis_server.clock import Clock
+from themis_server.coordinator.failures import FracturedRead
 from themis_server.coordinator.inline.attempt import InlineAttempt, InlineExecution
 from themis_server.coordinator.inline.commit import InlineCommitter, Uncommitted
 from themis_server.coordinator.inline.prepared import PreparedStatements
@@ -38,7 +39,7 @@ from themis_server.coordinator.inline.store import (
 )
 from themis_server.coordinator.inline.time_slice import SliceExpired, TimeSlice
 from themis_server.coordinator.inline.vectors import NeedsSetup
-from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator.request import QueryRequest, ReadMode
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.reads.read_session import BarrierRequired, ReadSession
@@ -64,6 +65,8 @@ from themis_server.worker.protocol.messages import Rows
 PARAMS_BYTES_MAX: Final = 64 << 10
 RESULT_BYTES_MAX: Final = 256 << 10
 _ATTEMPTS_MAX: Final = 4
+_FRACTURES_MAX: Final = 3
+"""After this many a worker takes over, which can fall back on a snapshot."""
 _NEW_STATEMENTS_PER_S: Final = 20
 _NEW_STATEMENTS_BURST: Final = PLAN_CACHE_SIZE
 _PLAIN_EXTRA: Final = (
@@ -147,6 +150,7 @@ class InlineExecutor:
 
         Raises:
             ThemisServerError: documents cannot be read, or the commit failed.
+            FracturedRead: it must start again, in another session.
         """
         if not (history.score or committer or request.prefer_inline) and history.skip():
             return None
@@ -164,6 +168,7 @@ class InlineExecutor:
             self._time_slice,
             self._bytes_max,
         )
+        reads.start_over()
         if history.needs_barrier:
             await reads.sync_local_replicas(request.fragment_shards)
         for _ in range(_ATTEMPTS_MAX):
@@ -203,6 +208,10 @@ class InlineExecutor:
                 break
             if attempt.store.speculative and not await reads.confirm(attempt.store.speculative):
                 continue
+            if reads.reads_several:
+                reads.provenance.stamps += attempt.store.stamps
+                if request.reads_whole and reads.may_fracture and not reads.is_whole():
+                    raise FracturedRead(reads)
             history.record_success(attempt.cost_s, attempt.is_long)
             if (
                 attempt.cost_s >= RUNTIME_MIN_S
@@ -223,6 +232,7 @@ class InlineExecutor:
                     )
             execution.prefetched.clear()
             execution.looked_up.clear()
+            reads.start_over()
             if committed is Uncommitted.NEEDS_WORKER or self._clock.monotonic_s() >= deadline_s:
                 return None
         self._statements.record_failure(request, history)
@@ -299,6 +309,8 @@ class InlineExecutor:
 
 def _may_run(request: QueryRequest) -> bool:
     if request.explain or request.profile or len(request.params) > PARAMS_BYTES_MAX:
+        return False
+    if request.read_mode is ReadMode.SNAPSHOT or request.fractures >= _FRACTURES_MAX:
         return False
     if request.consistency.level == Level.SNAPSHOT:
         return request.is_in_read_only_transaction and request.idempotency_key is None

@@ -85,7 +85,8 @@ class InlineReader:
 
     def __init__(self, cache: EntityCache, budget: ReadBudget) -> None:
         self._budget = budget
-        self._cursor = CachedCursor(cache)
+        self.unmetered = self._cursor = CachedCursor(cache)
+        """The same view, for reads that are not the query's."""
         self.release = self._cursor.release
 
     @property

@@ -13,7 +13,7 @@ from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.inline.commit import InlineCommitter
 from themis_server.coordinator.inline.reader import InlineReader, ReadBudget
 from themis_server.coordinator.inline.vectors import InlineVectorSearch, NeedsSetup
-from themis_server.coordinator.request import QueryLimits, QueryRequest
+from themis_server.coordinator.request import QueryLimits, QueryRequest, ReadMode
 from themis_server.coordinator.writes.committer import DocumentCheck
 from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
@@ -40,6 +40,7 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.statemachine.committed_intents import with_committed
+from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import STEP, PagedReader, Pair, batch_at, values_at
@@ -116,7 +117,16 @@ class _View:
         self.indexes = IndexReader(self.rows, self.groups)
         self.collections: set[int] = set()
         """Those that may be read in it."""
+        self.used: set[int] = set()
+        """Those that were read in it."""
         self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
+
+    def stamps(self) -> list[ReadStamp]:
+        """Return the stamps of all reads in it."""
+        if (stamps := self.read.stamps(self.used)) is not None:
+            return stamps
+        epochs = {group: self.read.guard.ranges_since[group] for group in self.groups}
+        return view_stamps(self.reader.unmetered, epochs, self.read.intent_floors(), self.used)
 
     def show_committed(self) -> None:
         """Complete the transactions that are half resolved."""
@@ -153,11 +163,23 @@ class InlineStore(msgspec.Struct, eq=False):
     """The attempt counts only once `ReadSession.confirm` has accepted these."""
     reads_several: bool = False
     """Whether the plan reads more than one document; False during planning."""
+    stamps: list[ReadStamp] = []
+    """Of its reads of local replicas. They count only if the evaluation does."""
     _reader: InlineReader | None = None
     _view: _View | None = None
     """Set once the reader has passed the guard."""
     _single_reads: int = 0
     _routed_lookups: int = 0
+
+    def stamp_view(self) -> None:
+        """Follow the last read of an evaluation that has succeeded."""
+        if self._view is not None and self._reads.may_fracture and self._reads_whole:
+            self._reads.reads_several = True
+            self.stamps += self._view.stamps()
+
+    @property
+    def _reads_whole(self) -> bool:
+        return self._request.is_stamped or self._request.reads_whole
 
     def close(self) -> None:
         """Release the view."""
@@ -172,7 +194,8 @@ class InlineStore(msgspec.Struct, eq=False):
     @property
     def reads_one_state(self) -> bool:
         """Whether its reads must all come from one view, with whole transactions."""
-        return self._reads.reads_one_state and self._request.is_read_committed
+        request = self._request
+        return (self._reads.reads_one_state or request.read_mode is ReadMode.ONE_VIEW) and request.is_read_committed
 
     def _view_of(self, collection: Collection, uuids: Sequence[bytes] = ()) -> _View:
         """Return the view, for reading a collection or only some of its entities."""
@@ -180,7 +203,12 @@ class InlineStore(msgspec.Struct, eq=False):
         if collection.id not in view.collections:
             if collection.id <= 0 or not self._reads.may_read_local(view.read, collection, uuids):
                 raise NeedsWorker
-            if view.may_be_torn and self.reads_one_state and view.read.may_have_intents(collection.id, uuids):
+            view.used.add(collection.id)
+            if (
+                view.may_be_torn
+                and (self.reads_one_state or self._reads_whole)
+                and view.read.may_have_intents(collection.id, uuids)
+            ):
                 view.show_committed()
             if not (uuids and view.read.intents):
                 view.collections.add(collection.id)
@@ -240,7 +268,7 @@ class InlineStore(msgspec.Struct, eq=False):
         if self._view is None:
             self._single_reads += len(uuids)
             found = (
-                self._reads.fetch_local(collection, uuids, self.speculative)
+                self._reads.fetch_local(collection, uuids, self.speculative, self.stamps)
                 if self._single_reads <= _SINGLE_READS_MAX
                 else None
             )
@@ -385,7 +413,7 @@ class InlineStore(msgspec.Struct, eq=False):
         collection = msgspec.structs.replace(owner, id=number)
         if self._view is not None:
             return self._fetch_in_view(collection, uuids)
-        found = self._reads.fetch_local(collection, uuids, self.speculative)
+        found = self._reads.fetch_local(collection, uuids, self.speculative, self.stamps)
         return None if found is None else self.budget.values(found)
 
     # Search indexes

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import Final, get_args
 
+from themis_server.coordinator.request import ReadMode
 from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.coordinator.workers.running_query import ACTIVE_STATES, RunningQuery
 from themis_server.observability.instruments import Instruments
@@ -54,6 +55,10 @@ class QueryMetrics:
         if query.strategy is not None and not query.request.explain:
             self.strategies[query.strategy].inc()
         self._instruments.query_seconds.observe(query.execution_s)
+
+    def count_restart(self, mode: ReadMode) -> None:
+        """Count a query that starts again in order to see whole transactions."""
+        self._instruments.query_restarts.labels(mode.name.lower()).inc()
 
     def _take_peak(self) -> int:
         # Inline and cached queries take no slot. They run one at a time, on the event loop.

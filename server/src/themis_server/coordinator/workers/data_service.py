@@ -12,7 +12,8 @@ from typing import Any, Final, get_args
 import msgspec
 
 from themis_server.cache.entities import EntityCache
-from themis_server.coordinator.request import QueryRequest
+from themis_server.coordinator import failures
+from themis_server.coordinator.request import QueryRequest, ReadMode
 from themis_server.coordinator.workers.column_session import ColumnSession
 from themis_server.coordinator.workers.fallback_snapshot import FallbackSnapshot
 from themis_server.coordinator.workers.fragments import FragmentRunner, Fragments, shards_by_node
@@ -46,6 +47,7 @@ from themis_server.query.routing import PredictedRouting
 from themis_server.query.scatter.probes import Matches
 from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
+from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
@@ -62,6 +64,7 @@ from themis_server.worker.protocol.messages import (
     FindSearchIndex,
     Gather,
     IndexState,
+    LaterReads,
     ListCollections,
     OpenFallbackSnapshot,
     OpenSnapshot,
@@ -77,6 +80,7 @@ from themis_server.worker.protocol.messages import (
     RoutingRequest,
     ShardsRequest,
     SnapshotInfo,
+    StampView,
     ValidateSnapshot,
     WatchSearchIndex,
     make_reply,
@@ -172,23 +176,40 @@ class QueryDataService:
         self.fragment_count = 1
         """On how many nodes its fragments would run."""
         replicas = routing.replicas.by_shard
-        self.has_all_shards = not request.is_snapshot and all(place.shard_id in replicas for place in placements)
+        self._mode = request.read_mode if request.reads_whole else ReadMode.OPTIMISTIC
+        has_snapshot = request.is_snapshot or self._mode is ReadMode.SNAPSHOT
+        self.has_all_shards = not has_snapshot and all(place.shard_id in replicas for place in placements)
         """Whether this node has a replica of every shard, which the query may read."""
-        self.scatters = reads.scatters and not self._is_fragment
-        self.reads_one_state = reads.reads_one_state and request.is_read_committed
+        self.scatters = (has_snapshot or reads.scatters) and not self._is_fragment
+        self.reads_one_state = (reads.reads_one_state or bool(self._mode)) and request.is_read_committed
+        self.reads_whole = request.reads_whole or request.is_stamped
+        self.is_fractured = False
+        """Whether it has failed because it saw a part of a transaction, or its cursor could."""
+        self.has_unbounded_reads = False
+        """Whether it was the latter."""
+        self._stamps_all = request.fractures > 1
+        """Whether its view is validated for every collection at once: one that it found late has failed it before."""
+        self._has_view = False
+        """Whether its worker has a snapshot with whole transactions."""
+        self._lacks_view = False
+        """Whether it `reads_one_state`, but failing storage allows it neither a view nor a snapshot."""
+        self._found: set[int] = set()
+        """The collections that it has resolved, with their claims and copies."""
+        reads.start_over()
+        reads.reads_several = self.reads_whole
         self._needs_one_state = request.needs_one_state and not request.is_snapshot
         self.needs_snapshot = False
         """Whether it has failed because it `needs_one_state`, and one view of its namespace was not enough."""
-        self._fallback = FallbackSnapshot(services.gateway, reads)
+        self._fallback = FallbackSnapshot(services.gateway, reads, has_all_shards=self._mode is ReadMode.SNAPSHOT)
         self._has_storage_fault = False
         self.lease: Lease | None = None
         """Keeps the query's snapshot of all shards open, if it has one."""
         self._fragments: Fragments | None = None
         self._search: Fragments | None = None
-        if runner is not None and not request.fragment_shards:
+        if runner is not None and not request.fragment_shards and not self._mode:
             places = shards_by_node(routing, placements, request.consistency.snapshot)
             self.fragment_count = max(len(places), 1)
-            pinned = msgspec.structs.replace(request, table_epoch=reads.shard_map.epoch)
+            pinned = msgspec.structs.replace(request, table_epoch=reads.shard_map.epoch, is_stamped=self.reads_whole)
             self._fragments = Fragments(routing.me, pinned, places, runner, reads.provenance)
         self._index_marks: IndexMarks = {}
         self._awaits_index = False
@@ -222,6 +243,7 @@ class QueryDataService:
             EndScan: self._end_scan,
             OpenSnapshot: self._open_snapshot,
             ValidateSnapshot: self._validate_snapshot,
+            StampView: self._stamp_view,
             OpenFallbackSnapshot: self._open_fallback,
             FindRing: self._find_ring,
             WatchCollections: self.columns.watch,
@@ -264,6 +286,11 @@ class QueryDataService:
         return bool(self.written) or self.is_in_doubt or self._writing.locked()
 
     @property
+    def has_searched(self) -> bool:
+        """Whether it has read the search indexes of other nodes."""
+        return self._search is not None
+
+    @property
     def is_building(self) -> bool:
         """Whether it waits for the build of a file that later queries will use."""
         return self.columns.is_building or self._awaits_index
@@ -293,7 +320,10 @@ class QueryDataService:
             if type(request) in _WRITES or (isinstance(request, RecordSwap) and request.expected is not None):
                 await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)
             with self.reads.trace:
-                return make_reply(request.number, await self._handlers[type(request)](request))
+                reply = await self._handlers[type(request)](request)
+            if type(request) not in _WRITES:
+                self._require_whole()  # so the worker never sees a fracture, and writes nothing that comes from one
+            return make_reply(request.number, reply)
         except ThemisServerError as error:
             return ErrorReply(request.number, error.code, error.detail, error.fields)
         except CorruptionError:
@@ -308,6 +338,27 @@ class QueryDataService:
             access, principal = self._services.gateway.access, self.reads.context.principal
             removes = request.only_removes and access.allows(principal, "writer", self._namespace)
             self._services.spill.reserve(self, request.held_bytes, request.written_bytes, only_removes=removes)
+
+    def _require_whole(self) -> None:
+        """Validate the reads so far; raises `ThemisServerError`. The coordinator of a fragment does that for it."""
+        reads = self.reads
+        if self._is_fragment and self.reads_whole:
+            return
+        is_exposed = self._lacks_view or (reads.may_fracture and (self._has_view or not self._mode))
+        if not (self.reads_whole and is_exposed) or self.wrote:
+            reads.start_over()
+        elif self.is_fractured or self._fallback.lacks_reads or not reads.is_whole():
+            self.is_fractured = True
+            raise failures.fractured()
+
+    async def settle_reads(self, later: LaterReads) -> None:
+        """Precede the first rows of a cursor; raises `ThemisServerError` unless all its reads will be whole."""
+        if self._is_fragment or later is LaterReads.NONE:
+            return
+        if later is LaterReads.ANY or (self._fragments is not None and not await self._fragments.have_all_stamps()):
+            self.is_fractured = self.has_unbounded_reads = True
+            raise failures.fractured()
+        self._require_whole()
 
     def leave_view(self, reason: str) -> None:
         """Precede a read that may not agree with the others; raises `ThemisServerError` if it must."""
@@ -324,6 +375,7 @@ class QueryDataService:
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             self._note_read(found.namespace)
             self.reads.note_resolved(found.id)
+            self._found.update([found.id, *found.hidden_ids])
             if not self.reads_one_state or slot_of(found.id) != self.slot:
                 self.leave_view(f"{found.name} is in other shards")
             found = found._replace(name=request.name)  # it may have been renamed since the query bound it
@@ -382,14 +434,14 @@ class QueryDataService:
             return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:
             consistency = self.reads.consistency(*[place.shard_id for place in self.reads.placements()])
-            self._search = self._fragments.for_task(request.task, consistency)
+            self._search = self._fragments.for_task(request.task, consistency, reads_documents=request.reads_documents)
         fragments = self._fragments if request.task is None else self._search
         return None if fragments is None else await fragments.next()
 
     async def _open_snapshot(self, _: OpenSnapshot) -> SnapshotInfo:
         """Return which shards the query may read from this node's files."""
         self._has_storage_fault = not self.reads_files or self._services.local_state.is_damaged
-        if self._has_storage_fault:
+        if self._has_storage_fault or (self._mode is ReadMode.SNAPSHOT and not self.wrote):
             return SnapshotInfo(0, {})
         local_state = self._services.local_state
         local_state.flush_if_large()
@@ -404,7 +456,7 @@ class QueryDataService:
     def _snapshot_info(self) -> SnapshotInfo:
         # Checked before and after: a state that is replaced meanwhile may be incomplete at that sequence number.
         before = self.reads.snapshot_shards()
-        floors = self.reads.snapshot_floors() if self.reads_one_state else {}
+        floors = self.reads.snapshot_floors() if self.reads_one_state or self.reads_whole else {}
         try:
             sequence_number = self._services.local_state.sequence_number()
         except EngineError as error:  # it may need to write to a full disk; the node then serves pages
@@ -415,20 +467,38 @@ class QueryDataService:
         intact = dict(before.items() & self.reads.snapshot_shards().items())
         columns, shard_map = tuple({place[0] for place in self.columns.marks}), self.reads.shard_map
         since, table_bytes = dict(shard_map.ranges_since), self._services.local_state.table_bytes()
-        return SnapshotInfo(sequence_number, intact, columns, shard_map.epoch, since, floors, table_bytes)
+        needs_stamps = self.reads_whole and self.reads.may_fracture and not self.wrote
+        found = None if self._stamps_all else tuple(self._found)
+        return SnapshotInfo(
+            sequence_number, intact, columns, shard_map.epoch, since, floors, table_bytes, needs_stamps, found
+        )
 
-    async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | str | None:
+    async def _stamp_view(self, request: StampView) -> bool:
+        reads = self.reads
+        if request.is_unread and not FractureDetector(reads.shard_map.ranges_since, rereads=False).accepts(
+            request.stamps
+        ):
+            reads.refresh()  # another barrier brings what the view lacks
+            return False
+        self._has_view = True
+        reads.provenance.stamps += request.stamps
+        return True
+
+    async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | None:
         """A snapshot needs a leader. Weak reads must not, and a node with failing storage must go on serving reads."""
         if not self.reads.is_strong:
             return None
-        if not self.reads_files:  # unlike a snapshot, single reads can turn to another replica
-            return "it has met damaged files"
+        may_validate = self._mode is not ReadMode.SNAPSHOT
+        if not self.reads_files and may_validate:  # unlike a snapshot, single reads can turn to another replica
+            self._lacks_view = True
+            return None
         try:
             await self._fallback.open(self._namespace)
-        except ThemisServerError as error:
-            if not self._has_storage_fault or self._needs_one_state:
+        except ThemisServerError:
+            if not (self._has_storage_fault and may_validate) or self._needs_one_state:
                 raise
-            return f"the node's disk is full or its files are damaged, and a snapshot failed with {error.code}"
+            self._lacks_view = True
+            return None
         if self._is_closed:
             self._fallback.release()
         self.shards = tuple([place.group for place in self.reads.placements()])
@@ -487,7 +557,9 @@ class QueryDataService:
 
     async def _refresh(self, _: RefreshRequest) -> None:
         self._fallback.release()
+        self._has_view = False
         self.reads.refresh()
+        self.reads.start_over()
 
     async def _swap_record(self, request: RecordSwap) -> bytes:
         record = self.transaction.record or self._record_of(request.key)

@@ -1,6 +1,7 @@
 """Keeps a query in one state when its worker cannot read all of its shards from this node's files.
 
-That happens on a node without the shard of a colocated namespace, during a move, or behind a write intent that lasts.
+That happens on a node without the shard of a colocated namespace, during a move, behind a write intent that lasts, or
+as the last resort of a query that writes and keeps meeting parts of transactions.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ from themis_server.query.scatter.probes import Matches, Probe
 class FallbackSnapshot:
     """Chooses the session for each read that a worker makes through the node. Event loop only."""
 
-    def __init__(self, gateway: Gateway, live: ReadSession) -> None:
+    def __init__(self, gateway: Gateway, live: ReadSession, *, has_all_shards: bool) -> None:
+        """Unless it `has_all_shards`, the snapshot for a colocated namespace has only the shard of that."""
+        self._slot = None if has_all_shards else live.slot
         self._gateway = gateway
         self._live = self._current = live
         self._lease: Lease | None = None
@@ -28,11 +31,17 @@ class FallbackSnapshot:
         self.release()
         known = self._gateway.catalog_sync.catalog.collections.get(namespace, {})
         collections = [one.id for one in known.values()]
-        self._lease = await self._gateway.snapshots.for_worker(live.slot, collections).acquire()
+        self._lease = await self._gateway.snapshots.implicit(self._slot, collections).acquire()
         snapshot = self._lease.snapshot
         live.route_by(snapshot.shard_map)
+        live.start_over()
         self._current = self._gateway.read_session(snapshot.consistency, 0, live.context.principal, live.slot)
         self._current.provenance, self._current.trace = live.provenance, live.trace
+
+    @property
+    def lacks_reads(self) -> bool:
+        """Whether it is open, and the query also reads other shards. Its own reads have no stamps to compare."""
+        return self._lease is not None and self._slot is not None and not self._live.is_namespace_local
 
     def release(self) -> None:
         """Read the latest state again."""
@@ -42,7 +51,7 @@ class FallbackSnapshot:
 
     def reads_of(self, collection: int) -> ReadSession:
         """Return the session that reads a collection."""
-        return self._current if self._live.covers(collection) else self._live
+        return self._current if self._slot is None or self._live.covers(collection) else self._live
 
     async def probe(self, probes: Sequence[Probe], bytes_max: int) -> list[Matches]:
         """Run each probe in the session of its collection."""

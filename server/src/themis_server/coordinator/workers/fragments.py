@@ -27,6 +27,7 @@ from themis_server.query.distributed.searches import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import Consistency, SnapshotRef
+from themis_server.statemachine.read_stamps import ReadStamp
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""
@@ -107,6 +108,8 @@ class _Result(msgspec.Struct):
     results: msgspec.Raw
     extra: _Extra
     cursor: str | None = None
+    stamps: list[ReadStamp] = []
+    reads_later: bool = False
 
 
 _decode: Final = msgspec.json.Decoder(_Result).decode
@@ -155,15 +158,20 @@ class Fragments:
         self._may_end_early = False
         self._delivered_rows = 0
         self._separate: list[Fragments] = []
+        self._begun = {node_id: asyncio.Event() for node_id in shards_by_node}
+        self._reads_later: dict[str, bool] = {}
 
     def configure(self, now_ms: int, bindings: Bindings, *, may_end_early: bool) -> None:
         """Before they start, give them the query's `DATE_NOW()`, its collections, and whether a LIMIT follows."""
         self._may_end_early = may_end_early
         self._request = msgspec.structs.replace(self._request, now_ms=now_ms, bindings=tuple(bindings.ids.items()))
 
-    def for_task(self, task: bytes, consistency: Consistency) -> Fragments:
+    def for_task(self, task: bytes, consistency: Consistency, *, reads_documents: bool) -> Fragments:
         """Return fragments on the same nodes that run a search task."""
-        request = msgspec.structs.replace(self._request, text=TASK_TEXT, params=task, consistency=consistency)
+        is_stamped = self._request.is_stamped and reads_documents
+        request = msgspec.structs.replace(
+            self._request, text=TASK_TEXT, params=task, consistency=consistency, is_stamped=is_stamped
+        )
         return Fragments(self._node_id, request, self._shards_by_node, self._runner, self._provenance)
 
     def _start(self) -> None:
@@ -197,12 +205,23 @@ class Fragments:
             self._unfinished -= 1
         return None
 
+    async def have_all_stamps(self) -> bool:
+        """Wait for the first batch of each running fragment; return whether no later batch can add a read."""
+        for one in self._separate:
+            if not await one.have_all_stamps():
+                return False
+        for begun in self._begun.values() if self._running else ():
+            await begun.wait()
+        return not any(self._reads_later.values())
+
     def close(self) -> None:
         """Cancel the fragments that still run, and fail a call of `next` that waits for them."""
         for one in self._separate:
             one.close()
         for task in self._running:
             task.cancel()
+        for begun in self._begun.values():
+            begun.set()
         while not self._ready.empty():
             self._ready.get_nowait()
         if self._unfinished:
@@ -229,6 +248,9 @@ class Fragments:
             while body is not None:
                 result = _decode(body)
                 cursor, extra = result.cursor, result.extra
+                self._provenance.stamps += result.stamps
+                self._reads_later[node_id] = result.reads_later
+                self._begun[node_id].set()
                 trace.complete(rounds + extra.stats.routing.rounds)
                 warnings = tuple([(warning.code, warning.message) for warning in extra.warnings[warning_count:]])
                 count, warning_count, body = extra.stats.documents_scanned - scanned, len(extra.warnings), None
@@ -250,6 +272,7 @@ class Fragments:
                     await self._runner.end_fragment(cursor)
             raise
         except Exception as error:  # every error has to reach the consumer
+            self._begun[node_id].set()
             await self._ready.put(error)
 
     async def _enqueue(self, rows: FragmentRows, cursor: str | None) -> None:

@@ -225,6 +225,7 @@ class RunningQuery:
             is_snapshot=request.is_snapshot,
             scatters=self.data.scatters,
             reads_one_state=self.data.reads_one_state,
+            reads_whole=self.data.reads_whole,
             has_all_shards=self.data.has_all_shards,
             runtime_s=request.runtime_s,
             runtime_per_write_s=request.runtime_per_write_s,
@@ -251,6 +252,8 @@ class RunningQuery:
             async with nullcontext() if self.request.fragment_shards else slot:
                 self.state = "running"
                 rows = self._expect_rows(await self._run_on_worker(work))
+                if self.last is None:
+                    await self.data.settle_reads(rows.later_reads)
                 if rows.more is None:
                     rows = await self._look_ahead(rows, batch)
             if not batch.done():
@@ -355,7 +358,7 @@ class RunningQuery:
         start, self.rows = self.rows, self.rows + rows.rows
         cursor = f"{self._services.node_id}-{self.token}-{number + 1}" if has_cursor else None
         self.strategy, routing = self.data.routing(rows.pattern)
-        body = encode_response(self.request, self.query_id, rows, cursor, routing)
+        body = encode_response(self.request, self.query_id, rows, cursor, routing, self.data.reads)
         self.last = ResultBatch(body, number, start, rows.rows)
         if number == 1 and not has_cursor:
             self.complete_result = rows

@@ -1,4 +1,4 @@
-"""Gives a query the isolation that its option `atomic`, or the default of its namespace, asks for."""
+"""Gives a query the isolation that its option `atomic` asks for."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _known: Final = LRUCache[str, bool](512)
 
 def serializable(request: QueryRequest, gateway: Gateway, *, may_restart: bool = True) -> QueryRequest:
     """Return the request to run for an atomic one. A read that asks for weaker consistency keeps it."""
-    if _writes(request.text):
+    if has_writes(request.text):
         return replace(request, validates_reads=True)
     if not is_strong(request.consistency):
         return request
@@ -29,23 +29,13 @@ def serializable(request: QueryRequest, gateway: Gateway, *, may_restart: bool =
     return replace(request, consistency=Consistency(Level.SNAPSHOT))
 
 
-def with_snapshot_default(request: QueryRequest, gateway: Gateway) -> QueryRequest:
-    """Return the request to run in a namespace whose default is a snapshot. That is only for queries that read."""
-    if not request.inherits_consistency or request.is_snapshot or request.validates_reads or request.fragment_shards:
-        return request
-    if not gateway.access.allows(request.principal, "reader", request.namespace):
-        return request  # it must fail as if the namespace did not exist
-    if _sees_one_state(request, gateway):
-        return request
-    return request if _writes(request.text) else replace(request, consistency=Consistency(Level.SNAPSHOT))
-
-
 def _sees_one_state(request: QueryRequest, gateway: Gateway) -> bool:
     """Whether a strong query does so without a snapshot, at less cost."""
     return request.namespace in gateway.placement.slots or len(gateway.routing.topology.current.nodes) == 1
 
 
-def _writes(text: str) -> bool:
+def has_writes(text: str) -> bool:
+    """Whether a statement has a write operation, or cannot be parsed."""
     if (writes := _known.get(text)) is None:
         writes = _has_write_operation(text)
         if len(text) <= SCRIPT_CHARACTERS_MAX:

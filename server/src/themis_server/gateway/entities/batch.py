@@ -227,11 +227,13 @@ class Batches:
         for at in range(end, min(start + SLICE, len(local.keys))):
             results[local.positions[at]] = (local.names[at], None, batch_response_limit(self._response_bytes_max))
         # The read guard runs after the read: a lease may have expired meanwhile.
-        need = ReadRequirement(collections=local.collections.values())
+        need = ReadRequirement(collections=local.collections.values(), is_stamped=True)
         for shard_id, replica in used.items():
             verdict = replica.check_read(need, before[shard_id])
             if isinstance(verdict, ReadGrant):
-                provenance.add(ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version))
+                provenance.add(
+                    ServedBy(self._me, shard_id, verdict.role, verdict.lag_ms, verdict.version, (), verdict.stamps)
+                )
             else:
                 invalid.add(shard_id)
         all_valid, current = not invalid, not self._resolver.may_be_stale

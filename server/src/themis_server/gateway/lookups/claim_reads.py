@@ -74,7 +74,8 @@ class ClaimReader:
 
     async def _get(self, reads: ReadSession, collection: int, uuid: bytes) -> Entity:
         shard_id = self._shards.routing.topology.shard_map.owner(placement_key(collection, uuid))
-        entity = await self._shards.read_one(shard_id, collection.to_bytes(4) + uuid, reads.consistency(shard_id))
+        place, consistency = collection.to_bytes(4) + uuid, reads.consistency(shard_id)
+        entity = await self._shards.read_one(shard_id, place, consistency, reads.reads_several)
         reads.observe(entity.served)
         reads.provenance.add_dependencies(entity.dependencies)
         return entity

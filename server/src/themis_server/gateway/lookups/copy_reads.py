@@ -151,6 +151,7 @@ class CopyReader:
         reads, collection = self._reads, self._collection
         wanted = {lookup: found for lookup, found in results.items() if found and lookup.needs == "documents"}
         uuids = list(dict.fromkeys([uuid for one in wanted.values() for uuid, _ in one.pairs if uuid in self._partial]))
+        reads.reads_several |= bool(uuids)
         fetched = dict(zip(uuids, (await reads.read(collection.id, b"".join(uuids)))[0], strict=False))
         for lookup, found in wanted.items():
             digests = value_digests(lookup.route, collection.namespace)

@@ -50,6 +50,7 @@ class RoutedReader:
         """Serve lookups of one route together; fewer, if their documents are too large."""
         if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
             return dict.fromkeys(lookups)
+        reads.reads_several |= not all([one.is_one_read for one in lookups])
         look_up = partial(self._lookup_values, collection, hidden)
         if not (unions := [one for one in lookups if one.is_union]):
             return await look_up(reads, lookups)

@@ -64,6 +64,8 @@ async def read_unions(
     recorded.provenance = recorder = _VectorRecorder(reads.provenance.local_node_id, value_shards=shards)
     await recorded.read(hidden, b"".join(keys))
     for _ in range(_ATTEMPTS_MAX if are_keys else 1):
+        if not any(results.values()):
+            recorder.stamps.clear()  # no result comes from the reads so far
         before, attempted, pending = recorder.vector, pending, {}
         served = await look_up(recorded.latest(), list(dict.fromkeys(chain.from_iterable(attempted.values()))))
         for union, lookups in attempted.items():
@@ -76,6 +78,8 @@ async def read_unions(
                 pending[union] = lookups
         if not pending:
             break
+    if not any(results.values()):
+        recorder.stamps.clear()
     reads.provenance.merge(recorder)
     reads.advance(recorder)
     return results

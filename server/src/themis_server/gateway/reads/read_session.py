@@ -10,7 +10,7 @@ In a colocated namespace "all shards" are the one that owns its slot.
 from __future__ import annotations
 
 import copy
-from collections.abc import Container, Sequence
+from collections.abc import Container, Sequence, Set
 from functools import lru_cache
 from typing import Final
 
@@ -27,6 +27,7 @@ from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.routing.trace import RoutingTrace
+from themis_server.gateway.shards.job_results import served_by
 from themis_server.gateway.shards.local_state import LocalState, intact_shards
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.shards.scatter import Scatter, ScatterRead
@@ -36,6 +37,7 @@ from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
+from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.shard.consistency.read_guard import (
     STRONG,
     Consistency,
@@ -44,12 +46,14 @@ from themis_server.shard.consistency.read_guard import (
     Verdict,
     blocking_intents,
     requirement_for,
+    stamp_of,
 )
 from themis_server.shard.node_guard import NodeGuard, generation
 from themis_server.shard.protocol.wire import LookupPart
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.shard.snapshots.intents import intent_floors
 from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.read_stamps import ReadStamp, live_stamp
 from themis_server.storage.engine import BatchReader, CorruptionError
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import (
@@ -96,6 +100,18 @@ class LocalRead(msgspec.Struct, frozen=True):
             known = [one for one in known if not one.written.isdisjoint(wanted)]
         return any([one.written for one in known]) or self.guard.has_passed(self.applied)
 
+    def stamps(self, collections: Set[int]) -> list[ReadStamp] | None:
+        """Return the stamps of a view that was taken since; None if only the view itself can tell them."""
+        if any([not one.collections.isdisjoint(collections) for _, _, intents in self.intents for one in intents]):
+            return None
+        since = self.guard.ranges_since
+        stamps = [
+            live_stamp(replica.group, since[replica.group], applied + 1, vectors, collections)
+            for replica, applied in zip(self.guard.replicas, self.applied, strict=True)
+            if (vectors := replica.view.commit_vectors) is not None
+        ]
+        return None if self.guard.has_passed(self.applied) else stamps
+
     def intent_floors(self) -> dict[int, int]:
         """Return the lowest version that such an intent can have, for the shards that may have one."""
         known = {shard_id: [one.version for one in intents if one.written] for shard_id, _, intents in self.intents}
@@ -128,6 +144,9 @@ class ReadSession(msgspec.Struct, eq=False):
 
     is_namespace_local: bool = False
     """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
+    reads_several: bool = False
+    """Whether it has read, or will read, more than one read of one shard can answer."""
+    _detector: FractureDetector | None = None
     _home: str | None = None
     _snapshot: tuple[Replica, ...] = ()
     _synced: set[str] = set()
@@ -143,6 +162,28 @@ class ReadSession(msgspec.Struct, eq=False):
     def reads_one_state(self) -> bool:
         """Whether its shards share an order of writes, so that a query must see one state of them."""
         return self.slot is not None or len(self._shards.routing.topology.current.nodes) == 1
+
+    @property
+    def may_fracture(self) -> bool:
+        """Whether no single view of storage is sure to show it whole transactions."""
+        return not (self.reads_one_state if self.slot is None else self.is_namespace_local)
+
+    def take_stamps(self) -> list[ReadStamp]:
+        """Return the stamps of its reads since the last call."""
+        stamps = self.provenance.stamps.copy()
+        self.provenance.stamps.clear()
+        return stamps
+
+    def is_whole(self) -> bool:
+        """Whether its reads since `start_over` show only whole transactions."""
+        if self._detector is None:
+            self._detector = FractureDetector(self.shard_map.ranges_since, rereads=True)
+        return self._detector.accepts(self.take_stamps())
+
+    def start_over(self) -> None:
+        """Forget the reads so far, on which the result will not depend."""
+        self._detector = None
+        self.provenance.stamps.clear()
 
     def route_by(self, shard_map: ShardMap) -> None:
         """Change to a newer shard map, while no scan is under way."""
@@ -200,11 +241,16 @@ class ReadSession(msgspec.Struct, eq=False):
                 self.session[served.shard_id] = served.version
 
     def fetch_local(
-        self, collection: Collection, uuids: Sequence[bytes], speculative: list[SpeculativeRead] | None = None
+        self,
+        collection: Collection,
+        uuids: Sequence[bytes],
+        speculative: list[SpeculativeRead] | None = None,
+        stamps: list[ReadStamp] | None = None,
     ) -> list[bytes | None] | None:
         """Return entities, with None for missing ones, if local replicas can serve them without waiting; else None.
 
-        With `speculative`, reads that lack only a barrier are made anyway and added to it, for `confirm`.
+        With `speculative`, reads that lack only a barrier are made anyway and added to it, for `confirm`. The stamps
+        of the others go to `stamps`, if the query may yet abandon them.
         """
         routing, number = self._shards.routing, collection.id
         shard_map = routing.topology.shard_map
@@ -221,6 +267,7 @@ class ReadSession(msgspec.Struct, eq=False):
                 need = self._local_need(shard_id)._replace(entity_keys=number.to_bytes(4) + uuid)
                 if blocking_intents(replica.view.intents, need):
                     return None
+            before = replica.capture_start() if is_fresh and self.reads_several else None
             try:
                 found.append(stored := replica.get(number, uuid))
             except CorruptionError:
@@ -232,6 +279,11 @@ class ReadSession(msgspec.Struct, eq=False):
                 return None
             elif dependencies := replica.view.index_dependencies.get(number):
                 self.provenance.add_dependencies(dependencies)
+            if before is not None:
+                read = ReadRequirement(collections=(number,), entity_keys=number.to_bytes(4) + uuid)
+                (self.provenance.stamps if stamps is None else stamps).append(
+                    stamp_of(replica.group, replica.view, read, before)
+                )
         return found
 
     def _may_speculate(self, shard_id: str) -> bool:
@@ -415,7 +467,9 @@ class ReadSession(msgspec.Struct, eq=False):
     async def scatter(self, probes: Sequence[ShardProbe], shard_ids: tuple[str, ...], bytes_max: int) -> list[Matches]:
         """Run probes in some shards, with one request to each node; raises `ThemisServerError`."""
         consistency = self.consistency(*shard_ids)
-        read = ScatterRead(self.shard_map, shard_ids, consistency, self.is_strong, self.observe, self.trace)
+        self.reads_several |= len(shard_ids) > 1
+        stamps = self.provenance.stamps
+        read = ScatterRead(self.shard_map, shard_ids, consistency, self.is_strong, self.observe, self.trace, stamps)
         results = await self._scatter.probe(read, probes, bytes_max)
         self.provenance.add_dependencies(tuple([one for found in results for one in found.dependencies]), shard_ids)
         return results
@@ -454,10 +508,10 @@ class ReadSession(msgspec.Struct, eq=False):
         """Return how many entities a collection has."""
         total, dropped = 0, False
         for job, counted in self._shards.responses(
-            await self._shards.count([collection.id], self.consistency_of(collection.id))
+            await self._shards.count([collection.id], self.consistency_of(collection.id), is_stamped=True)
         ):
             total, dropped = total + counted.counts[0], dropped or counted.dropped
-            self.observe(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+            self.observe(served_by(job, counted))
         if dropped or not total:
             await self.end_scan(collection, groups)
         return total

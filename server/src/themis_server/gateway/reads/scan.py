@@ -7,12 +7,13 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import NamedTuple, TypeVar
 
 from themis_server.gateway.documents.commands import rules_too_old
-from themis_server.gateway.request.provenance import Provenance, ServedBy
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import CollectionHandle, Resolver
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards.index_progress import build_progress
+from themis_server.gateway.shards.job_results import served_by
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, version_digest
 from themis_server.metadata.catalog.catalog import Collection
@@ -100,12 +101,12 @@ class Scanner:
         return await self.follow_drop(handle, self._count, lambda result: not any(result[0].values()))
 
     async def _count(self, handle: CollectionHandle) -> tuple[dict[str, int], Provenance]:
-        jobs = await self._shards.count([handle.collection.id], handle.context.consistency)
+        jobs = await self._shards.count([handle.collection.id], handle.context.consistency, is_stamped=True)
         provenance = Provenance(self._shards.routing.me)
         counts: dict[str, int] = {}
         for job, counted in self._shards.responses(jobs):
             counts[job.place.shard_id] = counted.counts[0]
-            provenance.add(ServedBy(job.node_id, job.place.shard_id, counted.role, counted.lag_ms, counted.version))
+            provenance.add(served_by(job, counted))
         # A drop empties the shards one by one, and a partial count must not pass for the whole.
         if any([counted.dropped for _, counted in self._shards.responses(jobs)]):
             return dict.fromkeys(counts, 0), provenance
@@ -125,7 +126,7 @@ class Scanner:
             if counted.versions is None or counted.dropped:
                 return None
             shard_id = job.place.shard_id
-            provenance.add(ServedBy(job.node_id, shard_id, counted.role, counted.lag_ms, counted.version))
+            provenance.add(served_by(job, counted))
             versions.append((shard_id, tuple(counted.versions)))
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
         return tuple(sorted(versions)) if all(totals) else None

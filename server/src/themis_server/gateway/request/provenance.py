@@ -9,6 +9,7 @@ import msgspec
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.shard.consistency.read_guard import ROLES
 from themis_server.statemachine.index_dependencies import VersionVector
+from themis_server.statemachine.read_stamps import ReadStamp
 
 
 class ServedBy(msgspec.Struct, frozen=True, gc=False):
@@ -24,6 +25,7 @@ class ServedBy(msgspec.Struct, frozen=True, gc=False):
     version: int
     others: tuple[ServedBy, ...] = ()
     """Further shards that contributed, because keys moved there during the read."""
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 def advance_session(session: dict[str, int], versions: Mapping[str, int]) -> None:
@@ -47,6 +49,8 @@ class Provenance(msgspec.Struct, eq=False):
     _lag_ms: int | None = 0
     session: dict[str, int] = {}
     """Shard id -> the version seen."""
+    stamps: list[ReadStamp] = []
+    """Of the reads that are yet to be validated (see `shard.consistency.fractures`)."""
 
     def add(self, served: ServedBy) -> None:
         """Record a response; the session keeps each shard's highest version."""
@@ -60,6 +64,7 @@ class Provenance(msgspec.Struct, eq=False):
             self._lag_ms = served.lag_ms
         if served.version > self.session.get(served.shard_id, 0):
             self.session[served.shard_id] = served.version
+        self.stamps += served.stamps
         for other in served.others:
             self.add(other)
 
@@ -81,6 +86,7 @@ class Provenance(msgspec.Struct, eq=False):
 
     def merge(self, other: Provenance) -> None:
         """Record the responses that another part of the request got."""
+        self.stamps += other.stamps
         self.nodes |= other.nodes
         self.shards |= other.shards
         self._role = max(self._role, other._role)

@@ -35,7 +35,8 @@ class _ReadResponse(Protocol):
 
 def served_by(job: Job[P, R], seen: _ReadResponse) -> ServedBy:
     """Return which replica served a read."""
-    return ServedBy(job.node_id, job.place.shard_id, seen.role, seen.lag_ms, seen.version)
+    stamps = getattr(seen, "stamps", ())  # points and change feeds have none
+    return ServedBy(job.node_id, job.place.shard_id, seen.role, seen.lag_ms, seen.version, (), stamps)
 
 
 def merge_served(old: ServedBy | None, new: ServedBy) -> ServedBy:
@@ -43,7 +44,8 @@ def merge_served(old: ServedBy | None, new: ServedBy) -> ServedBy:
     if old is None:
         return new
     lag_ms = None if old.lag_ms is None or new.lag_ms is None else max(old.lag_ms, new.lag_ms)
-    return msgspec.structs.replace(new, lag_ms=lag_ms, version=max(old.version, new.version))
+    stamps = old.stamps + new.stamps
+    return msgspec.structs.replace(new, lag_ms=lag_ms, version=max(old.version, new.version), stamps=stamps)
 
 
 def response_of(job: Job[P, R]) -> R:

@@ -154,7 +154,7 @@ class Shards:
             return None
         return stored, ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
-    async def read_one(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
+    async def read_one(self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool = False) -> Entity:
         """Read one entity, given by 4 bytes of collection id and 16 of uuid.
 
         Raises:
@@ -166,7 +166,7 @@ class Shards:
         replica = self._replicas.by_shard.get(shard_id)
         if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
             since = self.routing.topology.shard_map.ranges_since.get(replica.group, FIRST_EPOCH)
-            need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place, since)
+            need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place, since, is_stamped)
             get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
             try:
                 if need.level == Level.STRONG:
@@ -174,27 +174,29 @@ class Shards:
                 else:
                     done = replica.read_now(get, need)
                     if done is None:
-                        return await self.read_remote(shard_id, place, consistency)
+                        return await self.read_remote(shard_id, place, consistency, is_stamped)
                     stored, served = done
             except Rejected:
-                return await self.read_remote(shard_id, place, consistency)
+                return await self.read_remote(shard_id, place, consistency, is_stamped)
             dropped = stored is None and replica.is_dropped(int.from_bytes(place[:4]))
             return Entity(stored, self._served(shard_id, served), dropped, dependencies_of(replica.view, place))
-        return await self.read_remote(shard_id, place, consistency)
+        return await self.read_remote(shard_id, place, consistency, is_stamped)
 
-    async def read_remote(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
+    async def read_remote(
+        self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool = False
+    ) -> Entity:
         """Read one entity through the dispatcher, which may also choose this node. Concurrent reads share requests."""
-        request = partial(self._dispatch_read, shard_id, place, consistency)
-        if consistency.level == Level.SNAPSHOT:
+        request = partial(self._dispatch_read, shard_id, place, consistency, is_stamped)
+        if is_stamped or consistency.level == Level.SNAPSHOT:
             return await request()
         return await self.coalescer.run((shard_id, place, requirement_for(shard_id, consistency)), request)
 
-    async def _dispatch_read(self, shard_id: str, place: bytes, consistency: Consistency) -> Entity:
-        job = self._read_job(shard_id, place, consistency)
+    async def _dispatch_read(self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool) -> Entity:
+        job = self._read_job(shard_id, place, consistency, is_stamped)
         operation = replace(shard_calls.reading(shard_calls.read, consistency), is_misrouted=self._has_moved_keys)
         await self._dispatcher.dispatch([job], operation)
         if rerouting.has_moved(job.error):
-            return await self._dispatch_read(self._owner(place), place, STRONG)
+            return await self._dispatch_read(self._owner(place), place, STRONG, is_stamped)
         read = response_of(job)
         dropped = int.from_bytes(place[:4]) in read.dropped
         return Entity(read.values[0], served_by(job, read), dropped, read.dependencies)
@@ -220,7 +222,7 @@ class Shards:
         for (level, max_lag_ms), shard_ids in by_need.items():
             left = {shard_id: wanted[shard_id] for shard_id in shard_ids}
             while left:
-                jobs = [self._read_job(shard_id, places, consistency) for shard_id, places in left.items()]
+                jobs = [self._read_job(shard_id, places, consistency, not probes) for shard_id, places in left.items()]
                 for job in jobs if probes else ():
                     job.place = job.place._replace(ranges_since=0)
                 operation = Operation(
@@ -281,9 +283,11 @@ class Shards:
         keys = rerouting.split(job.part.entity_keys, ENTITY_KEY_BYTES)
         return bool(job.place.ranges_since) and any(self._owner(key) != job.place.shard_id for key in keys)
 
-    def _read_job(self, shard_id: str, places: bytes, consistency: Consistency) -> Job[ReadPart, ReadResult]:
+    def _read_job(
+        self, shard_id: str, places: bytes, consistency: Consistency, is_stamped: bool
+    ) -> Job[ReadPart, ReadResult]:
         place = self.routing.placement_for(consistency, shard_id)
-        return Job(place, ReadPart(place.group, consistency.session.get(shard_id, 0), places))
+        return Job(place, ReadPart(place.group, consistency.session.get(shard_id, 0), places, is_stamped))
 
     # Writing
 
@@ -426,10 +430,11 @@ class Shards:
         with_indexes: bool = False,
         with_schemas: bool = False,
         in_all_shards: bool = False,
+        is_stamped: bool = False,
         timeout_s: float = math.inf,
     ) -> list[Job[CountPart, CountResult]]:
         """Count entities of collections in the shards that can have any; each job has its response or its error."""
-        part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas)
+        part = CountPart(1, 0, tuple(collections), with_indexes, with_schemas, is_stamped=is_stamped)
         return await self._count_all(part, () if in_all_shards else collections, consistency, timeout_s)
 
     async def leaders(self, places: Sequence[Placement], collections: Sequence[int] = ()) -> dict[int, str]:
@@ -489,7 +494,7 @@ class Shards:
                 job.error = ranges_moved(place.shard_id, self.routing.topology.table_epoch)
             elif replica is not None and (done := _page_local(replica, job, need)) is not None:
                 page, served = done
-                job.response = PageResult(served.role, served.lag_ms, served.version, *page)
+                job.response = PageResult(served.role, served.lag_ms, served.version, *page, served.stamps)
                 job.responded_s, job.node_id = self._now_s(), self.routing.me
         await self._dispatch_reads(
             [job for job in jobs if job.error is None], shard_calls.reading(shard_calls.page, consistency)
@@ -588,7 +593,7 @@ class Shards:
         return 0 if job.response is None else add_lag(job.response, self._now_s() - job.responded_s).lag_ms or 0
 
     def _served(self, shard_id: str, served: ReadGrant) -> ServedBy:
-        return ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
+        return ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version, (), served.stamps)
 
 
 def _page_local(
@@ -599,7 +604,12 @@ def _page_local(
     try:
         return replica.read_now(
             lambda: read_page(replica, part),
-            need._replace(version=part.version, collections=(part.collection,), ranges_since=job.place.ranges_since),
+            need._replace(
+                version=part.version,
+                collections=(part.collection,),
+                ranges_since=job.place.ranges_since,
+                is_stamped=True,
+            ),
         )
     except (Rejected, TooManyTombstones):
         return None

@@ -30,6 +30,7 @@ from themis_server.shard.consistency.leadership import is_confirmed
 from themis_server.shard.consistency.read_guard import ROLES, Consistency, Level, is_strong
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.protocol.wire import encode
+from themis_server.statemachine.read_stamps import ReadStamp
 
 _ROUTES_MAX: Final = 4096
 _ROUTE_S: Final = 5.0
@@ -51,6 +52,8 @@ class ScatterRead(NamedTuple):
     is_strong_query: bool
     observe: Callable[[ServedBy], None]
     trace: RoutingTrace
+    stamps: list[ReadStamp]
+    """Receives those of the reads that `observe` does not get."""
 
 
 class _Target(NamedTuple):
@@ -147,6 +150,7 @@ class Scatter:
                 left += places
                 continue
             parts.append(response.matches)
+            read.stamps.extend(response.stamps)
             for shard_id, (role, lag_ms, version) in zip(shard_ids, response.grants, strict=True):
                 read.observe(ServedBy(node_id, shard_id, role, lag_ms and lag_ms + aged_ms, version))
                 if role != ROLES[0] and level == Level.STRONG:

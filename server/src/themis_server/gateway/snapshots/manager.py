@@ -59,17 +59,22 @@ class Snapshots:
         self._obstacle = ""
         """Why the last round failed, if it did."""
         self._is_for_worker = False
+        self._implicit: Snapshots | None = None
         self._slot: int | None = None
         self._collections: Sequence[int] = ()
 
-    def for_worker(self, slot: int | None, collections: Sequence[int]) -> Snapshots:
-        """Return a source of snapshots for a query that has not asked for one, and so must not fail on their limit.
+    def implicit(self, slot: int | None = None, collections: Sequence[int] = ()) -> Snapshots:
+        """Return a source of snapshots for a read that has not asked for one, and so must not fail on their limit.
 
         With a `slot` they have only its shard, and depend on no other. `collections` are those in the slot.
         """
+        if slot is None and self._implicit is not None:
+            return self._implicit
         source = Snapshots(self._router, self._shards, timeout_s=self._timeout_s)
         source._tasks, source._pacer = self._tasks, self._pacer
         source._is_for_worker, source._slot, source._collections = True, slot, collections
+        if slot is None:
+            self._implicit = source  # its reads share their rounds
         return source
 
     @asynccontextmanager

@@ -28,7 +28,7 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     WriteSet,
 )
-from themis_server.statemachine.index_dependencies import VersionVector, dependent_collections
+from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 
 T = TypeVar("T")
@@ -66,9 +66,8 @@ class Coordinator:
         self._has_only_announced = False
         """Whether the home shard has no intent but an announcement, which the commit discards."""
         self._intents: list[tuple[int, int]] = []
-        self._dependents: set[int] = set()
-        """The shards that need `_versions`, the transaction's version in each shard."""
         self._versions: VersionVector = ()
+        """The transaction's version in each shard."""
 
     def prepare(
         self,
@@ -87,7 +86,6 @@ class Coordinator:
         joining, announcing = write_sets.keys() - self._participants, self.home if announces else None
         self._participants |= joining
         self._has_only_announced |= announcing in joining
-        self._dependents.update([shard for shard, some in write_sets.items() if dependent_collections(some.writes)])
         self._steps += 1
         replies = yield {
             shard: Prepare(
@@ -119,8 +117,7 @@ class Coordinator:
         assert self.phase is Phase.ACTIVE
         self.phase = Phase.IN_DOUBT
         transaction = self.transaction if self._participants else b""
-        versions = self._versions if dependent_collections(write_set.writes) else ()
-        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, versions)
+        command = Commit(transaction, self.priority, write_set, tuple(self._intents), receipt, self._versions)
         replies = yield {self.home: command}
         reply = replies[self.home]
         if transaction and isinstance(reply, ThemisServerError) and reply.code in _UNDECIDED:
@@ -152,11 +149,8 @@ class Coordinator:
         participants, self._participants = sorted(self._participants), set()
         if self.phase is Phase.IN_DOUBT:
             return {}
-        committed = self._intents if self.phase is Phase.COMMITTED else []
-        return {
-            shard: _resolve(self.transaction, shard, committed, self._versions if shard in self._dependents else ())
-            for shard in participants
-        }
+        committed, versions = (self._intents, self._versions) if self.phase is Phase.COMMITTED else ([], ())
+        return {shard: _resolve(self.transaction, shard, committed, versions) for shard in participants}
 
     @property
     def has_participants(self) -> bool:

@@ -28,7 +28,7 @@ class NamespaceOptions(msgspec.Struct, frozen=True):
 
     auto_create_collections: bool = True
     query_consistency: str | msgspec.UnsetType = msgspec.UNSET
-    """The default of queries that only read. Unset means strong, and is stored as releases before 0.6 store it."""
+    """Only release 0.7 sets it. It counts until an upgrade from there is finalized (`coordinator.read_modes`)."""
 
     @property
     def defaults_to_snapshot(self) -> bool:

@@ -115,7 +115,8 @@ class ClusterSearch:
 
     def _run(self, task: _Task) -> list[_Row]:
         rows = []
-        for batch in self._store.gather_task(exact_json.encode(task)):
+        # Term statistics only weigh the hits, so a write between the two need not restart the query.
+        for batch in self._store.gather_task(exact_json.encode(task), reads_documents=not task.terms):
             rows += _decode_rows(batch.rows)
             self.stats.documents_looked_up += batch.documents_looked_up
         return rows

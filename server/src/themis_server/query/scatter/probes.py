@@ -139,7 +139,7 @@ class ProbingStore(WritingStore, Protocol):
         """Run probes in one round, whose documents take about `bytes_max` bytes at most."""
         ...
 
-    def gather_task(self, task: bytes) -> Iterator[FragmentRows]:
+    def gather_task(self, task: bytes, *, reads_documents: bool) -> Iterator[FragmentRows]:
         """Run a task of `searches` on every data node, and yield its rows as they arrive."""
         ...
 

@@ -33,9 +33,11 @@ import msgspec
 
 from themis_server.replication.membership import Members
 from themis_server.replication.views import LeaderClaim
+from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.read_stamps import ReadStamp, live_stamp
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
 from themis_server.storage.placement import HASHED_IDS, entity_placement
 
@@ -98,6 +100,8 @@ class ReadRequirement(NamedTuple):
     """If not empty, only these entities are read: 4 bytes of collection and 16 of uuid each."""
     ranges_since: int = 0
     """`Shard.ranges_since` in the topology that routed the read; 0 if it may be served whatever the shard owns."""
+    is_stamped: bool = False
+    """Whether it is one of several reads that must show whole transactions, and so needs a `ReadStamp`."""
 
 
 _STRONG_READ: Final = ReadRequirement()
@@ -163,6 +167,11 @@ class View(Protocol):
     @property
     def index_dependencies(self) -> Mapping[int, VersionVector]:
         """The version vectors of claims and copies that a read of the state can have seen."""
+        ...
+
+    @property
+    def commit_vectors(self) -> CommitVectors | None:
+        """What the transactions that a read of the state can have seen require of other shards."""
         ...
 
     @property
@@ -242,6 +251,7 @@ class ReadGrant(msgspec.Struct, frozen=True, gc=False):
     role: Role
     lag_ms: int | None
     version: int
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 class Verdict(Enum):
@@ -315,6 +325,19 @@ def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[I
     if need.collections is None:
         return found
     return [intent for intent in found if not intent.collections.isdisjoint(need.collections)]
+
+
+def stamp_of(group: int, view: View, need: ReadRequirement, before: ReadStart) -> ReadStamp:
+    """Return the stamp of a read that `check_read` has granted. It must name its collections or its entities."""
+    floor, keys, collections = before.version + 1, need.entity_keys, need.collections
+    if before.intents:
+        floor = min(
+            [floor, *[one.version for one in blocking_intents(before.intents, need._replace(level=Level.STRONG))]]
+        )
+    if collections is None:
+        collections = list(map(int.from_bytes, {keys[at : at + 4] for at in range(0, len(keys), _ENTITY_KEY_BYTES)}))
+    assert view.commit_vectors is not None
+    return live_stamp(group, before.ownership.epoch, floor, view.commit_vectors, collections)
 
 
 def dependencies_of(view: View, entity_keys: bytes) -> VersionVector:

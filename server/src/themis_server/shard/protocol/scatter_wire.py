@@ -12,6 +12,7 @@ from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.shard.consistency.leadership import LeaderClaim
 from themis_server.shard.consistency.read_guard import Role
 from themis_server.shard.protocol.wire import KEYS_MAX, PARTS_MAX
+from themis_server.statemachine.read_stamps import ReadStamp
 
 _Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
 _Bytes = Annotated[int, Meta(ge=1, le=1 << 30)]
@@ -48,6 +49,7 @@ class ScatterResponse(msgspec.Struct, array_like=True, frozen=True):
     """By group. The results are valid only if the terms of all responses confirm these."""
     terms: dict[int, dict[int, int]]
     """Those of all the node's replicas by group, under its Raft id."""
+    stamps: list[ReadStamp] = []
 
 
 class ProbePart(msgspec.Struct, array_like=True, frozen=True):

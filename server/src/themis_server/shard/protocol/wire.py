@@ -19,6 +19,7 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.statemachine.index_dependencies import VersionVector
+from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.storage.ownership import FIRST_EPOCH
 
 ENTITY_KEY_BYTES: Final = 20
@@ -80,6 +81,7 @@ class ReadPart(msgspec.Struct, array_like=True, frozen=True):
     group: _Group
     version: _Count
     entity_keys: Annotated[bytes, Meta(min_length=ENTITY_KEY_BYTES, max_length=ENTITY_KEY_BYTES * KEYS_MAX)]
+    is_stamped: bool = False
 
     def __post_init__(self) -> None:
         """Reject a partial key (msgspec turns the error into a ValidationError)."""
@@ -110,6 +112,7 @@ class CountPart(msgspec.Struct, array_like=True, frozen=True):
     """Whether to also return their schema revisions and validation results."""
     awaits_all_intents: bool = False
     """Whether to wait for the write intents of all collections, not only of these."""
+    is_stamped: bool = False
 
 
 class PointsPart(msgspec.Struct, array_like=True, frozen=True):
@@ -268,6 +271,7 @@ class ReadResult(msgspec.Struct, array_like=True, frozen=True, tag="r"):
     dropped: tuple[int, ...] = ()
     """The dropped collections among those of missing entities: the caller's catalog may be stale."""
     dependencies: VersionVector = ()
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 class PageResult(msgspec.Struct, array_like=True, frozen=True, tag="p"):
@@ -280,6 +284,7 @@ class PageResult(msgspec.Struct, array_like=True, frozen=True, tag="p"):
     more: bool
     dropped: bool = False
     """Whether the shard has dropped the collection."""
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 class SchemaReport(msgspec.Struct, array_like=True, frozen=True):
@@ -324,6 +329,7 @@ class CountResult(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """Whether the shard has dropped one of the collections."""
     scanned: int = 0
     """With `schemas`: how many documents the scans that have no result yet have passed."""
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 class PointsResult(msgspec.Struct, array_like=True, frozen=True, tag="w"):
@@ -348,6 +354,7 @@ class LookupResult(msgspec.Struct, array_like=True, frozen=True, tag="i"):
     uuids: bytes | None
     by_span: list[bytes] | None = None
     """If requested, instead of `uuids`: those of each span, in index order. None if the index is incomplete."""
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 class FeedItem(msgspec.Struct, array_like=True, frozen=True):
@@ -403,6 +410,7 @@ class ProbeResult(msgspec.Struct, array_like=True, frozen=True, tag="b"):
     lag_ms: int | None
     version: int
     matches: list[Matches]
+    stamps: tuple[ReadStamp, ...] = ()
 
 
 ReadResultT = TypeVar(

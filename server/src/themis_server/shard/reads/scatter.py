@@ -17,6 +17,7 @@ from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest,
 from themis_server.shard.reads.probe_reader import ProbeReader, Selector
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.shard.replicas import Replicas
+from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.storage.engine import Cursor, EngineError
 from themis_server.storage.ownership import OwnedPages, RowFilter, ShardOwnership
 from themis_server.storage.pages import PagedReader
@@ -54,7 +55,10 @@ class ScatterServer:
         probes, hosted = decode_probes(request.probes), self._replicas.by_group
         collections, level = {probe.collection for probe in probes}, Level(request.level)
         reads = [
-            (hosted[group], ReadRequirement(level, request.max_lag_ms, version, collections, b"", since))
+            (
+                hosted[group],
+                ReadRequirement(level, request.max_lag_ms, version, collections, b"", since, is_stamped=True),
+            )
             for group, version, since in request.shards
             if group in hosted
         ]
@@ -87,7 +91,7 @@ class ScatterServer:
     ) -> ScatterResponse | None:
         """Read in slices. A cursor must not be held while waiting, so each has its own view and passes the guard."""
         matches, room, lags = list[Matches](), request.bytes_max, list[int | None]()
-        groups = tuple([replica.group for replica, _ in reads])
+        groups, stamps = tuple([replica.group for replica, _ in reads]), list[ReadStamp]()
         while True:
             starts = [replica.capture_start(confirmed=True) for replica, _ in reads]
             cursor, until_s = local.cursor(), self._now_s() + _SLICE_S
@@ -105,10 +109,12 @@ class ScatterServer:
             grants = [verdict for verdict in verdicts if isinstance(verdict, ReadGrant)]
             if len(grants) < len(reads):
                 return None
+            stamps += [grant.stamps[0] for grant in grants]
             lags = lags or [grant.lag_ms for grant in grants]  # the first view is the oldest
             if len(matches) == len(probes):
                 served = [(grant.role, lag_ms, grant.version) for grant, lag_ms in zip(grants, lags, strict=True)]
-                return ScatterResponse(matches, served, claims, self.terms() if request.level == Level.STRONG else {})
+                terms = self.terms() if request.level == Level.STRONG else {}
+                return ScatterResponse(matches, served, claims, terms, stamps)
             await asyncio.sleep(0)
 
 

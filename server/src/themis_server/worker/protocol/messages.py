@@ -6,6 +6,7 @@ Both ends always run the same release. Only `VerifyIndex` and `IndexReport` also
 from __future__ import annotations
 
 import math
+from enum import IntEnum
 from typing import Any, Final
 
 import msgspec
@@ -19,6 +20,7 @@ from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
+from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.worker.protocol.column_messages import ColumnRequest
 from themis_server.worker.protocol.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.protocol.statistics_messages import StatisticsRequest
@@ -78,6 +80,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     validates_reads: bool = False
     transaction: OpenTransaction | None = None
     is_script: bool = False
+    reads_whole: bool = False
+    """Whether it must see whole transactions, itself or as a fragment."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -159,6 +163,15 @@ ToWorker = Command | Reply | ErrorReply
 # Worker -> node: the outcomes of commands.
 
 
+class LaterReads(IntEnum):
+    """What the later batches of a query may read, beyond the views that are stamped by now."""
+
+    NONE = 0
+    FRAGMENTS = 1
+    """Only the rows of fragments that have been started."""
+    ANY = 2
+
+
 class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """A batch of comma-separated JSON rows; `extra` is the JSON of the response's `QueryExtra`.
 
@@ -183,6 +196,7 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     """By the whole query so far."""
     effects: bytes = b""
     """See `Run.effects`. Only in the first batch."""
+    later_reads: LaterReads = LaterReads.NONE
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
@@ -321,9 +335,20 @@ class ValidateSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=18):
 
 
 class OpenFallbackSnapshot(msgspec.Struct, array_like=True, frozen=True, tag=36):
-    """Have the node serve reads from one state: the query's shards in it, why it cannot, or None if it need not."""
+    """Have the node serve reads from one state: the query's shards in it, or None if reads stay as they are."""
 
     number: int
+
+
+class StampView(msgspec.Struct, array_like=True, frozen=True, tag=140):
+    """Validate a snapshot with the query's other reads: `bool`, False if it must be opened again.
+
+    That is only an option while it `is_unread`. Otherwise a fracture fails the request.
+    """
+
+    number: int
+    stamps: list[ReadStamp]
+    is_unread: bool
 
 
 class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
@@ -344,6 +369,10 @@ class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """For a query that must see whole transactions: see `statemachine.committed_intents`."""
     table_bytes: int | None = None
     """The size of the node's SST files, by which a worker notices that it lacks one."""
+    needs_stamps: bool = False
+    """Whether the view alone is not sure to have whole transactions."""
+    collections: tuple[int, ...] | None = None
+    """What the stamps must cover: the collections found so far, with their claims and copies; None for any."""
 
 
 class FindRing(msgspec.Struct, array_like=True, frozen=True, tag=35):
@@ -505,6 +534,8 @@ class Gather(msgspec.Struct, array_like=True, frozen=True, tag=30):
     """Get only those of the fragment with this number."""
     now_ms: int = 0
     may_end_early: bool = False
+    reads_documents: bool = True
+    """False for a task that only gathers statistics."""
 
 
 Outcome = (
@@ -527,6 +558,7 @@ Request = (
     | OpenSnapshot
     | ValidateSnapshot
     | OpenFallbackSnapshot
+    | StampView
     | FindRing
     | ColumnRequest
     | WatchSearchIndex

@@ -32,6 +32,8 @@ class RoutedLookups:
                 return None
             if claims and (local := follow_claim(lookup, claims, collection.id, collection.namespace, snapshot.fetch)):
                 return local
+            if claims and snapshot.info.needs_stamps:  # the node's answer would be from a later state
+                return None
         self.requests += 1
         request = RoutedLookupRequest(channel.next_number(), collection, lookup)
         found: RoutedMatches | None = _matches.decode(channel.call(request))

@@ -20,6 +20,7 @@ import msgspec
 from themis_server._generated.placement import TokenTable
 from themis_server.security.data_keys import DataKeys
 from themis_server.statemachine.committed_intents import with_committed
+from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
@@ -76,7 +77,14 @@ class Snapshot:
         """The numbers of the readable shards; never empty."""
         self.columns = columns
         """The collections that may have column files."""
+        self.info = SnapshotInfo(0, {})
+        """What the node said when it was opened."""
         self._unresolved: tuple[Snapshot, OverlaidPages] | None = None
+
+    def stamps(self, collections: Collection[int] | None) -> list[ReadStamp]:
+        """Return the stamps for reading some collections, or any."""
+        epochs = {shard: self.info.ranges_since.get(shard, ownership.FIRST_EPOCH) for shard in self.shards}
+        return view_stamps(self.stored._state, epochs, self.info.intent_floors, collections)
 
     def with_committed(self, floors: Mapping[int, int]) -> Snapshot:
         """Return the snapshot with whole transactions; see `statemachine.committed_intents`."""
@@ -84,7 +92,7 @@ class Snapshot:
         if not isinstance(state, OverlaidPages):
             return self
         whole = Snapshot(state, self.shards, self.columns, self._placement)
-        whole._unresolved = self, state
+        whole.info, whole._unresolved = self.info, (self, state)
         return whole
 
     @property
@@ -210,12 +218,14 @@ class SnapshotSource:
         if not owned:
             return None
         rows = ownership.RowFilter(owned)
-        return Snapshot(
+        snapshot = Snapshot(
             ownership.OwnedPages(state, rows) if rows else state,
             frozenset([shard for shard, _ in owned]),
             info.columns,
             partial(self._placement_at, info.ring_epoch, channel),
         )
+        snapshot.info = info
+        return snapshot
 
 
 def _has_all_tables(state: ReadOnlyInstance, info: SnapshotInfo, channel: Channel) -> bool:

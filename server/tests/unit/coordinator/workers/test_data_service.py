@@ -154,7 +154,8 @@ async def test_files_are_read_only_of_shards_whose_state_is_whole(node: InProces
     whole = await worker.ask(OpenSnapshot(1), SnapshotInfo)
     shards = worker.data.shards
     floors = {shard: node.replicas.by_group[shard].view.version + 1 for shard in shards}
-    assert whole == SnapshotInfo(
+    assert whole.collections == ()
+    assert msgspec.structs.replace(whole, collections=None) == SnapshotInfo(
         17, dict.fromkeys(shards, 0), (), node.topology.table_epoch, dict.fromkeys(shards, 1), floors, table_bytes=4096
     )
     node.replicas.by_group[1].view.installs = 1  # type: ignore[misc]  # a snapshot takes its place

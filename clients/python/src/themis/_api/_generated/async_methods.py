@@ -107,7 +107,6 @@ from themis._generated.models import (
     PointsDownsampling,
     PointsFound,
     PointsQuery,
-    QueryConsistency,
     QueryLanguage,
     QueryList,
     QueryStopped,
@@ -174,7 +173,6 @@ class AsyncAdminMethods(AsyncMethods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
-        query_consistency: QueryConsistency | None = None,
         placement: Placement | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -187,7 +185,6 @@ class AsyncAdminMethods(AsyncMethods):
             name: Its name.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
-            query_consistency: The consistency of queries that only read and choose none. Initially strong.
             placement: Its placement; by default, that of the setting `catalog.default_placement`.
 
         Raises:
@@ -206,12 +203,7 @@ class AsyncAdminMethods(AsyncMethods):
                     placement=None
                     if placement is None
                     else check_choice(placement, "placement", ("hashed", "colocated")),
-                    options=NamespaceOptionsChange(
-                        auto_create_collections=auto_create_collections,
-                        query_consistency=None
-                        if query_consistency is None
-                        else check_choice(query_consistency, "query_consistency", ("strong", "snapshot")),
-                    ),
+                    options=NamespaceOptionsChange(auto_create_collections=auto_create_collections),
                 ),
                 key=idempotency_key,
             )
@@ -237,7 +229,6 @@ class AsyncAdminMethods(AsyncMethods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
-        query_consistency: QueryConsistency | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Namespace:
@@ -249,7 +240,6 @@ class AsyncAdminMethods(AsyncMethods):
             name: The name of the namespace.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
-            query_consistency: The consistency of queries that only read and choose none. Initially strong.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -263,14 +253,7 @@ class AsyncAdminMethods(AsyncMethods):
                 Namespace,
                 timeout,
                 path={"namespace": check_name(name, "name")},
-                body=NamespaceAlter(
-                    options=NamespaceOptionsChange(
-                        auto_create_collections=auto_create_collections,
-                        query_consistency=None
-                        if query_consistency is None
-                        else check_choice(query_consistency, "query_consistency", ("strong", "snapshot")),
-                    )
-                ),
+                body=NamespaceAlter(options=NamespaceOptionsChange(auto_create_collections=auto_create_collections)),
                 key=idempotency_key,
             )
         )
@@ -2780,7 +2763,7 @@ class AsyncOperationMethods(AsyncAdminMethods):
                 need the same value. Default: 50, or `limit` if that is more.
             limit: The size of the page. Default: 10.
             offset: The number of hits before the page. Default: 0.
-            consistency: The read consistency level. Default: the `query_consistency` of the namespace.
+            consistency: The read consistency level. Default: strong.
             max_lag_ms: With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
 
         Raises:

@@ -145,7 +145,6 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     var request = new RequestBuilder(Operation.CREATE_NAMESPACE, options);
     request.member("name", name, RequestBuilder.NAME);
     request.option("auto_create_collections", settings.autoCreateCollections(), null);
-    request.option("query_consistency", settings.queryConsistency(), null);
     request.member("placement", settings.placement(), null);
     return run(() -> request.send(core(), Namespace.class));
   }
@@ -207,7 +206,6 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     var request = new RequestBuilder(Operation.ALTER_NAMESPACE, options);
     request.path("namespace", namespace, RequestBuilder.NAME);
     request.option("auto_create_collections", settings.autoCreateCollections(), null);
-    request.option("query_consistency", settings.queryConsistency(), null);
     request.member("placement", settings.placement(), RequestBuilder.unsupported("setPlacement"));
     return run(() -> request.send(core(), Namespace.class));
   }

@@ -3,7 +3,6 @@
 package dev.themisdb.client;
 
 import dev.themisdb.client.generated.Placement;
-import dev.themisdb.client.generated.QueryConsistency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +17,10 @@ public final class NamespaceSettings {
   public static final NamespaceSettings DEFAULT = builder().build();
 
   private final @Nullable Boolean autoCreateCollections;
-  private final @Nullable QueryConsistency queryConsistency;
   private final @Nullable Placement placement;
 
   private NamespaceSettings(Builder builder) {
     autoCreateCollections = builder.autoCreateCollections;
-    queryConsistency = builder.queryConsistency;
     placement = builder.placement;
   }
 
@@ -46,15 +43,6 @@ public final class NamespaceSettings {
   }
 
   /**
-   * The consistency of queries that only read and choose none. Initially strong.
-   *
-   * @return the value, or null if unset
-   */
-  public @Nullable QueryConsistency queryConsistency() {
-    return queryConsistency;
-  }
-
-  /**
    * Its placement; by default, that of the setting {@code catalog.default_placement}.
    *
    * @return the value, or null if unset
@@ -67,7 +55,6 @@ public final class NamespaceSettings {
   public static final class Builder {
 
     private @Nullable Boolean autoCreateCollections;
-    private @Nullable QueryConsistency queryConsistency;
     private @Nullable Placement placement;
 
     private Builder() {}
@@ -81,17 +68,6 @@ public final class NamespaceSettings {
      */
     public Builder autoCreateCollections(boolean autoCreateCollections) {
       this.autoCreateCollections = autoCreateCollections;
-      return this;
-    }
-
-    /**
-     * The consistency of queries that only read and choose none. Initially strong.
-     *
-     * @param queryConsistency the value
-     * @return this builder
-     */
-    public Builder queryConsistency(QueryConsistency queryConsistency) {
-      this.queryConsistency = queryConsistency;
       return this;
     }
 

@@ -179,8 +179,7 @@ public final class QueryOptions {
 
   /**
    * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
-   * read one state of all shards, and it must not write. Default: the {@code query_consistency} of
-   * the namespace if the query only reads, else strong.
+   * read one state of all shards, and it must not write. Default: strong.
    *
    * @return the value, or null if unset
    */
@@ -405,8 +404,7 @@ public final class QueryOptions {
 
     /**
      * The read consistency level, as for entities. With {@code snapshot} the query and its cursor
-     * read one state of all shards, and it must not write. Default: the {@code query_consistency}
-     * of the namespace if the query only reads, else strong.
+     * read one state of all shards, and it must not write. Default: strong.
      *
      * @param consistency the value
      * @return this builder

@@ -257,7 +257,7 @@ public final class SearchOptions {
   }
 
   /**
-   * The read consistency level. Default: the {@code query_consistency} of the namespace.
+   * The read consistency level. Default: strong.
    *
    * @return the value, or null if unset
    */
@@ -538,7 +538,7 @@ public final class SearchOptions {
     }
 
     /**
-     * The read consistency level. Default: the {@code query_consistency} of the namespace.
+     * The read consistency level. Default: strong.
      *
      * @param consistency the value
      * @return this builder

@@ -78,29 +78,62 @@ public final class BatchFlows {
       @Nullable String snapshot) {
     BatchItems results = new BatchItems(names.size());
     @Nullable Address[] addresses = new Address[names.size()];
-    Operation operation = Operation.BATCH_GET;
     List<Item> items =
         collect(
             names, find, (index, address) -> utf8("\"" + address.urn() + "\""), addresses, results);
+    long deadline = scope.startedAt() + core.timeoutNanos(scope.timeout());
+    BatchRun run = readRun(core, deadline, freshness, snapshot, items, results);
+    if (snapshot != null || freshness.isSnapshot() || freshness.anyReplica() || items.size() < 2) {
+      return run.run(items).map(done -> readResult(done, addresses, names));
+    }
+    return run.runWhole(items)
+        .then(
+            fits ->
+                fits ? Step.done(results) : getInSnapshot(core, deadline, freshness, items, results))
+        .map(done -> readResult(done, addresses, names));
+  }
+
+  private static Step<BatchItems> getInSnapshot(
+      Core core, long deadline, Freshness freshness, List<Item> items, BatchItems results) {
+    return TransactionRequests.openSnapshot(core, Math.max(deadline - core.clock.getAsLong(), 1))
+        .then(
+            token ->
+                Step.recovering(
+                        () -> readRun(core, deadline, freshness, token, items, results).run(items),
+                        error ->
+                            TransactionRequests.release(core, token)
+                                .<BatchItems>map(
+                                    released -> {
+                                      throw error;
+                                    }))
+                    .then(done -> TransactionRequests.release(core, token).map(released -> done)));
+  }
+
+  private static BatchRun readRun(
+      Core core,
+      long deadline,
+      Freshness freshness,
+      @Nullable String snapshot,
+      List<Item> items,
+      BatchItems results) {
+    Operation operation = Operation.BATCH_GET;
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(Headers.CONTENT_TYPE, Headers.JSON);
     if (snapshot != null) {
       headers.put("Themis-Transaction", snapshot);
     }
-    BatchRun run =
-        new BatchRun(
-            core,
-            operation,
-            Targets.withQuery(operation.path(), freshness.parameters()),
-            "{\"urns\":[",
-            scope.startedAt() + core.timeoutNanos(scope.timeout()),
-            headers,
-            false,
-            false,
-            freshness,
-            items,
-            results);
-    return run.run(items).map(done -> readResult(done, addresses, names));
+    return new BatchRun(
+        core,
+        operation,
+        Targets.withQuery(operation.path(), freshness.parameters()),
+        "{\"urns\":[",
+        deadline,
+        headers,
+        false,
+        false,
+        freshness,
+        items,
+        results);
   }
 
   private static BatchGetResult readResult(

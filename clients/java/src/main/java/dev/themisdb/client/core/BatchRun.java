@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes one batch: sends all items, then retries transient failures in rounds.
  *
- * <p>Reads are grouped by the leader of their shard (or by a near replica) and sent concurrently.
+ * <p>Only one request sees whole transactions, so a strong read is one, or else its requests share
+ * a snapshot. Other reads are grouped by a near replica of their shard and sent concurrently.
  * Writes are split by size only, so that a repeated batch has the same requests under any topology.
  * They are sent one request at a time, until a response shows that no constraint makes their order
  * matter.
@@ -99,6 +100,7 @@ final class BatchRun {
   private final List<ThemisException> errors = new ArrayList<>();
   private final boolean ordered;
   private boolean hasResponse;
+  private boolean isWhole;
   private RetryLimiter limiter;
   private long roundStartedAt;
   private int round;
@@ -143,6 +145,26 @@ final class BatchRun {
   private static boolean allDifferent(List<Item> items) {
     Set<Object> urns = new HashSet<>();
     return items.stream().allMatch(item -> urns.add(item.urn()));
+  }
+
+  /** Reads with one request, also on a retry; false if that or its response is too large. */
+  Step<Boolean> runWhole(List<Item> items) {
+    if (chunks(items).size() > 1) {
+      return Step.done(false);
+    }
+    isWhole = true;
+    return Step.recovering(
+        () -> run(items).map(done -> items.stream().noneMatch(this::didNotFit)),
+        error -> {
+          if (error instanceof TooLargeException) {
+            return Step.done(false);
+          }
+          throw error;
+        });
+  }
+
+  private boolean didNotFit(Item item) {
+    return results.code(item.index()).equals(RESPONSE_LIMIT);
   }
 
   Step<BatchItems> run(List<Item> items) {
@@ -239,11 +261,10 @@ final class BatchRun {
                 : new Part(toRetry, String.valueOf(round), null, false, false));
       }
     }
-    if (pending.isEmpty()) {
+    if (pending.isEmpty() || (isWhole && pending.stream().anyMatch(this::didNotFit))) {
       return Step.done(results);
     }
-    boolean responseWasFull =
-        pending.stream().allMatch(item -> results.code(item.index()).equals(RESPONSE_LIMIT));
+    boolean responseWasFull = pending.stream().allMatch(this::didNotFit);
     if (pending.size() < requested && responseWasFull) {
       // Request the remainder immediately; this does not count as a retry.
       return round(operation.idempotent() ? partsByNode(pending) : next);
@@ -265,7 +286,8 @@ final class BatchRun {
             return Step.done(results);
           }
           Step.orThrow(value, failure);
-          return round(operation.idempotent() ? partsByNode(pending) : next);
+          List<Item> again = isWhole ? sent.get(0).part.items : pending;
+          return round(operation.idempotent() ? partsByNode(again) : next);
         });
   }
 
@@ -326,8 +348,8 @@ final class BatchRun {
   // Requests
 
   private List<Part> partsByNode(List<Item> items) {
-    if (freshness.isSnapshot()) {
-      // Each request reads its own snapshot.
+    if (freshness.isSnapshot() || isWhole) {
+      // Each request reads its own state.
       return List.of(new Part(items, null, null, false, false));
     }
     // Retries go to the leaders.
@@ -454,6 +476,7 @@ final class BatchRun {
               error instanceof TooLargeException tooLarge
                   && chunk.size() > 1
                   && !freshness.isSnapshot()
+                  && !isWhole
                   && !tooLarge.code().equals("document_too_large");
           if (!splits) {
             throw error;

@@ -136,7 +136,7 @@ public final class TransactionAttempt {
     String known = token.get();
     return known != null
         ? Step.done(known)
-        : TransactionRequests.openSnapshot(core)
+        : TransactionRequests.openSnapshot(core, core.timeoutNanos(null))
             .map(
                 opened -> {
                   token.set(opened);

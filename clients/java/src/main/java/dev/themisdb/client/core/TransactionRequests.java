@@ -132,13 +132,9 @@ final class TransactionRequests {
   }
 
   /** Begins a read-only transaction, and results in its token. */
-  static Step<String> openSnapshot(Core core) {
+  static Step<String> openSnapshot(Core core, long timeoutNanos) {
     Call call =
-        call(
-            core,
-            Operation.BEGIN_TRANSACTION,
-            new TransactionBegin(true, null),
-            core.timeoutNanos(null));
+        call(core, Operation.BEGIN_TRANSACTION, new TransactionBegin(true, null), timeoutNanos);
     return RetryLoop.perform(core, call)
         .map(reply -> token(reply).orElseThrow(() -> reply.malformed("it has no token")));
   }

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields the paths to return besides {@code _key}. Default: whole documents; null if absent
  * @param after the {@code next} of the previous page, which had the same filter and sort; null if
  *     absent
- * @param consistency the read consistency level. Default: the {@code query_consistency} of the
- *     namespace; null if absent
+ * @param consistency the read consistency level. Default: strong; null if absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
  *     Default: 5000; null if absent
  * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
@@ -64,8 +63,7 @@ public record DocumentRead(
    *     absent
    * @param after the {@code next} of the previous page, which had the same filter and sort; null if
    *     absent
-   * @param consistency the read consistency level. Default: the {@code query_consistency} of the
-   *     namespace; null if absent
+   * @param consistency the read consistency level. Default: strong; null if absent
    * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
    *     Default: 5000; null if absent
    * @param arrayMatching how the filter matches arrays. Default: elements; null if absent

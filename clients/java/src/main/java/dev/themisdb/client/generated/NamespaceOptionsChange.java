@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param autoCreateCollections whether the first write into an unknown collection creates it.
  *     Initially the server's setting; null if absent
- * @param queryConsistency the consistency of queries that only read and choose none. Initially
- *     strong; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NamespaceOptionsChange(
-    @JsonProperty("auto_create_collections") @Nullable Boolean autoCreateCollections,
-    @JsonProperty("query_consistency") @Nullable QueryConsistency queryConsistency) {}
+    @JsonProperty("auto_create_collections") @Nullable Boolean autoCreateCollections) {}

@@ -687,7 +687,7 @@ public enum Operation {
       "/namespaces/{namespace}/collections/{collection}/entities",
       List.of("namespace", "collection"),
       List.of("limit", "cursor", "include", "consistency", "max_lag_ms"),
-      List.of("Themis-Session"),
+      List.of("Themis-Session", "Themis-Transaction"),
       List.of(),
       "application/json",
       List.of(200),

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param failOnWarning whether a warning fails the query; null if absent
  * @param maxWarningCount the maximum number of warnings returned. Default: 10; null if absent
  * @param consistency the read consistency level, as for entities. With {@code snapshot} the query
- *     and its cursor read one state of all shards, and it must not write. Default: the {@code
- *     query_consistency} of the namespace if the query only reads, else strong; null if absent
+ *     and its cursor read one state of all shards, and it must not write. Default: strong; null if
+ *     absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
  *     Default: 5000; null if absent
  * @param cache whether the result cache and the column cache may be used. A cached result is used

@@ -47,8 +47,7 @@ import org.jspecify.annotations.Nullable;
  *     more; null if absent
  * @param limit the size of the page. Default: 10; null if absent
  * @param offset the number of hits before the page. Default: 0; null if absent
- * @param consistency the read consistency level. Default: the {@code query_consistency} of the
- *     namespace; null if absent
+ * @param consistency the read consistency level. Default: strong; null if absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
  *     Default: 5000; null if absent
  */
@@ -116,8 +115,7 @@ public record SearchRequest(
    *     is more; null if absent
    * @param limit the size of the page. Default: 10; null if absent
    * @param offset the number of hits before the page. Default: 0; null if absent
-   * @param consistency the read consistency level. Default: the {@code query_consistency} of the
-   *     namespace; null if absent
+   * @param consistency the read consistency level. Default: strong; null if absent
    * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
    *     Default: 5000; null if absent
    */

@@ -33,7 +33,6 @@ import dev.themisdb.client.generated.ForeignKeyDefinition;
 import dev.themisdb.client.generated.IndexScope;
 import dev.themisdb.client.generated.IndexType;
 import dev.themisdb.client.generated.Placement;
-import dev.themisdb.client.generated.QueryConsistency;
 import dev.themisdb.client.generated.QueryView;
 import dev.themisdb.client.generated.SearchOperator;
 import dev.themisdb.client.generated.VectorMetric;
@@ -448,9 +447,6 @@ final class Arguments {
         new Arguments(op, unconsumed.remove("options") ? args.get("options") : null);
     options.take(
         "auto_create_collections", value -> builder.autoCreateCollections(value.booleanValue()));
-    options.take(
-        "query_consistency",
-        value -> builder.queryConsistency(QueryConsistency.of(value.textValue())));
     options.done();
     return builder.build();
   }

@@ -1,0 +1,147 @@
+"""Statements that read several accounts of the bank while transactions change them, and validate their reads.
+
+    keys     a few reads by key, one after another, which may repeat an account
+    pages    a page of each shard, one after another
+    view     one view of all replicas of a node, some time after their read barrier, with its committed intents
+
+Whatever `FractureDetector` accepts must have all or none of each transaction. The ledger knows what those wrote.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from random import Random
+from typing import TYPE_CHECKING, Final
+
+from robustness.simulation.gateway import SimulatedGateway, running_gateways
+from robustness.simulation.invariants import require
+from robustness.simulation.ledger import AccountState
+from themis_server.errors import ThemisServerError
+from themis_server.gateway.routing.rerouting import PageRequest
+from themis_server.gateway.shards.local_state import intact_shards
+from themis_server.shard.consistency.barriers import wait_for_barriers
+from themis_server.shard.consistency.fractures import FractureDetector
+from themis_server.shard.consistency.read_guard import STRONG, ReadRequirement
+from themis_server.shard.snapshots.intents import intent_floors
+from themis_server.statemachine import rules
+from themis_server.statemachine.committed_intents import with_committed
+from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
+from themis_server.storage import keys
+from themis_server.storage.view_pages import ViewPages
+
+if TYPE_CHECKING:
+    from robustness.simulation.bank import Account
+    from robustness.simulation.world import World
+
+_STATEMENTS_PER_ROUND: Final = 4
+_ROUNDS_MAX: Final = 20
+_BARRIER_S: Final = 0.25
+_US_PER_S: Final = 1e6
+
+_Reads = tuple[list[tuple[int, bytes | None]], list[ReadStamp]]
+"""Accounts by number with their stored forms, and the stamps of those reads."""
+
+
+class Statements:
+    """Starts some statements with each round of the bank's clients."""
+
+    def __init__(self, world: World, accounts: Sequence[Account], random: Random, round_us: int) -> None:
+        self._world = world
+        self._accounts = accounts
+        self._collections = sorted({account.collection for account in accounts})
+        self._random = random
+        self._round_us = round_us
+        self.accepted = 0
+        self.rejected = 0
+
+    def begin(self) -> None:
+        """Schedule all statements."""
+        world, random = self._world, self._random
+        for number in range(1, _ROUNDS_MAX + 1):
+            for _ in range(_STATEMENTS_PER_ROUND):
+                late_us = random.randrange(24) * world.network.latency_us()
+                world.after(number * self._round_us - world.now_us % self._round_us + late_us, self._start)
+
+    def _start(self) -> None:
+        world, gateways = self._world, running_gateways(self._world)
+        models = [one.model for one in world.checks.chronicles.values() if one.model is not None]
+        if gateways and not world.faults.over and all(model.rules >= rules.COMMIT_VECTORS for model in models):
+            self._random.choice(gateways).serve(self._run, self._judge)
+
+    async def _run(self, gateway: SimulatedGateway) -> list[tuple[int, bytes | None]] | None:
+        kind = self._random.choice((self._by_keys, self._by_pages, self._in_view))
+        detector = FractureDetector(gateway.shards.routing.topology.shard_map.ranges_since, rereads=True)
+        found, stamps = await kind(gateway)
+        return found if detector.accepts(stamps) else None
+
+    def _judge(self, found: object) -> None:
+        if not isinstance(found, list):
+            self.rejected += not isinstance(found, ThemisServerError)
+            return
+        self.accepted += bool(found)
+        ledger, states = self._world.bank.ledger, [(number, AccountState.of(stored)) for number, stored in found]
+        seen = {writer for _, state in states for writer in state.writers}
+        for operation in [one for one in ledger.operations if one.id in seen]:
+            lacking = [at for at, state in states if at in operation.amounts and operation.id not in state.writers]
+            require(not lacking, "a statement sees whole transactions", f"{operation.id} is not in {lacking}: {states}")
+
+    async def _pause(self) -> None:
+        await asyncio.sleep(self._random.randrange(8) * self._world.network.latency_us() / _US_PER_S)
+
+    async def _by_keys(self, gateway: SimulatedGateway) -> _Reads:
+        found, stamps = list[tuple[int, bytes | None]](), list[ReadStamp]()
+        for number in self._random.choices(range(len(self._accounts)), k=4):
+            account = self._accounts[number]
+            owner = gateway.shards.routing.topology.shard_map.owner(account.key)
+            entity = await gateway.shards.read_one(owner, account.collection.to_bytes(4) + account.uuid, STRONG, True)
+            found.append((number, entity.stored))
+            stamps += entity.served.stamps
+            await self._pause()
+        return found, stamps
+
+    async def _by_pages(self, gateway: SimulatedGateway) -> _Reads:
+        wanted = [
+            PageRequest(place, number, None, 100, 1 << 20)
+            for number in self._collections
+            for place in gateway.shards.routing.placements(collections=[number])
+        ]
+        stored, stamps = dict[bytes, bytes](), list[ReadStamp]()
+        for request in self._random.sample(wanted, len(wanted)):
+            ((page, served),) = await gateway.shards.pages([request], STRONG)
+            stored.update(page.pairs)
+            stamps += [stamp for one in (served, *served.others) for stamp in one.stamps]
+            await self._pause()
+        return [(number, stored.get(account.uuid)) for number, account in enumerate(self._accounts)], stamps
+
+    async def _in_view(self, gateway: SimulatedGateway) -> _Reads:
+        routing = gateway.shards.routing
+        shard_map, hosted = routing.topology.shard_map, routing.replicas.by_group
+        replicas = [hosted[group] for group in shard_map.ranges_since if group in hosted]
+        need = ReadRequirement(collections=self._collections)
+        barriers = [one.begin_barrier(need, must_lead=False) for one in replicas]
+        await wait_for_barriers(barriers, _BARRIER_S)
+        replicas = [
+            one for one, done in zip(replicas, barriers, strict=True) if not (done.cancelled() or done.exception())
+        ]
+        await self._pause()
+        epochs = {
+            one.group: one.view.ownership.epoch
+            for one in replicas
+            if one.group in intact_shards([one]) and one.view.members.voters
+            if one.view.ownership_ahead is one.view.ownership
+            if one.view.ownership.epoch == shard_map.ranges_since[one.group]
+        }
+        if not epochs:
+            return [], []
+        floors, stored = (
+            intent_floors([hosted[group] for group in epochs if group in hosted]),
+            ViewPages(replicas[0].storage),
+        )
+        rows = {
+            number: keys.entity_prefix(group, account.collection) + account.uuid
+            for number, account in enumerate(self._accounts)
+            if (group := shard_map.groups[shard_map.owner(account.key)]) in epochs
+        }
+        values = with_committed(stored, floors).multi_get(list(rows.values()))
+        return list(zip(rows, values, strict=True)), view_stamps(stored, epochs, floors, self._collections)

@@ -1,0 +1,97 @@
+"""Chooses how a strong query reads, so that it sees whole transactions. After a fracture it takes a dearer mode."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from cachetools import TLRUCache
+from msgspec.structs import replace
+
+from themis_server.clock import Clock
+from themis_server.coordinator.failures import FracturedRead
+from themis_server.coordinator.request import QueryRequest, ReadMode
+from themis_server.coordinator.writes.atomic_requests import has_writes
+from themis_server.gateway import features
+from themis_server.gateway.facade import Gateway
+from themis_server.shard.consistency.read_guard import Consistency, Level
+
+_OPTIMISTIC_ATTEMPTS_MAX: Final = 3
+_SEARCH_ATTEMPTS_MAX: Final = 10
+"""A snapshot has no search indexes, and scans the collection."""
+_ATTEMPTS_MAX: Final = 4
+"""Before a snapshot."""
+_SHORT_S: Final = 0.05
+"""A longer attempt is unlikely to fare better the next time, and worth avoiding."""
+_MEMORY_PER_WASTED_S: Final = 20
+"""A statement keeps its mode this many times as long as its attempt took, which bounds the waste to 5%."""
+_STATEMENTS_MAX: Final = 256
+
+
+class _Choice(NamedTuple):
+    mode: ReadMode
+    lasts_s: float
+
+
+class ReadModes:
+    """The modes of this node's queries. Event loop only."""
+
+    def __init__(self, gateway: Gateway, clock: Clock) -> None:
+        self._gateway = gateway
+        self._snapshot_namespaces = gateway.catalog_sync.catalog.snapshot_namespaces
+        self._recent = TLRUCache[tuple[str, int], _Choice](
+            _STATEMENTS_MAX, lambda _, choice, now_s: now_s + choice.lasts_s, clock.monotonic_s
+        )
+        self._has_recent = False
+
+    def first(self, request: QueryRequest) -> QueryRequest:
+        """Return the request for the first attempt."""
+        if self._has_recent and request.reads_whole:
+            self._has_recent = bool(self._recent)
+            if (choice := self._recent.get(_key(request))) is not None:
+                return _in_mode(request, choice.mode)
+        if request.namespace in self._snapshot_namespaces and self._relies_on_snapshots(request):
+            return _in_mode(request, ReadMode.SNAPSHOT)
+        return request
+
+    def _relies_on_snapshots(self, request: QueryRequest) -> bool:
+        """Whether release 0.7 would give it a snapshot by an option of its namespace, and nothing replaces that yet."""
+        gateway = self._gateway
+        return (
+            request.reads_whole
+            and not features.is_enabled(features.Feature.ATOMIC_READS, gateway.routing.topology.current)
+            and gateway.access.allows(request.principal, "reader", request.namespace)
+            and request.namespace not in gateway.placement.slots
+            and len(gateway.routing.topology.current.nodes) > 1
+            and not has_writes(request.text)
+        )
+
+    def after(self, request: QueryRequest, fracture: FracturedRead) -> QueryRequest:
+        """Return the request for the next attempt."""
+        attempts, reads, is_short = request.fractures + 1, fracture.reads, fracture.took_s < _SHORT_S
+        is_worth_retrying = (
+            attempts < _SEARCH_ATTEMPTS_MAX
+            if fracture.has_searched
+            else is_short and attempts < _OPTIMISTIC_ATTEMPTS_MAX
+        )
+        if reads.slot is None and reads.may_fracture and reads.has_local_replicas:
+            mode = ReadMode.ONE_VIEW if attempts < _ATTEMPTS_MAX else ReadMode.SNAPSHOT
+        elif is_worth_retrying and not fracture.is_certain_to_recur:
+            mode = ReadMode.OPTIMISTIC
+        else:
+            mode = ReadMode.SNAPSHOT
+        if mode and (not is_short or fracture.is_certain_to_recur):
+            self._recent[_key(request)] = _Choice(mode, fracture.took_s * _MEMORY_PER_WASTED_S)
+            self._has_recent = True
+        return _in_mode(replace(request, fractures=attempts), mode)
+
+
+def _key(request: QueryRequest) -> tuple[str, int]:
+    """Texts may be large, and a collision only costs time."""
+    return request.namespace, hash(request.text)
+
+
+def _in_mode(request: QueryRequest, mode: ReadMode) -> QueryRequest:
+    """A query that only reads takes its snapshot at once, so that it can have fragments."""
+    if mode is ReadMode.SNAPSHOT and not has_writes(request.text):
+        return replace(request, read_mode=mode, consistency=Consistency(Level.SNAPSHOT))
+    return replace(request, read_mode=mode)
