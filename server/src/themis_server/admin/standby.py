@@ -64,3 +64,6 @@ def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iter
             yield f"the standby {site.datacenter} cannot be promoted: that needs a majority of its nodes"
         elif site.lag_s > STANDBY_LAG_MAX_S:
             yield f"the standby {site.datacenter} lags by {site.lag_s:.0f} s: a promotion would lose those writes"
+        else:
+            continue
+        yield f"moves, restores and the removal of dropped data wait for the standby {site.datacenter}"

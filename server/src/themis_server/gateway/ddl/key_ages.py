@@ -14,7 +14,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.stores.protocol import MetadataStore, Put
+from themis_server.metadata.stores.protocol import FREES_SPACE, MetadataStore, Put
 
 _KEY: Final = "/key-ages"
 _MARKS_MAX: Final = 24
@@ -55,7 +55,8 @@ class KeyAges:
         old = _Ledger(0) if stored is None else _decode(stored.data)
         new = self._after(old, int((self._now_s() - self._seen[1]) * 1000), changed_at)
         if new != old:
-            written = await self._store.transaction({_KEY: revision}, [Put(_KEY, msgspec.json.encode(new))])
+            put = Put(_KEY, msgspec.json.encode(new))
+            written = await self._store.transaction({_KEY: revision}, [put, FREES_SPACE])
             if written is None:
                 return
             self._seen = written, self._now_s()

@@ -14,7 +14,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import Final, Protocol
 
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.metadata.stores.protocol import MetadataStore
+from themis_server.metadata.stores.protocol import FREES_SPACE, MetadataStore, Put
 from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.observability.log import get_logger
@@ -64,7 +64,7 @@ class StandbySites:
         """Wait for so many nodes of each site that every promotion includes one; raises not_ready."""
         if not (awaited := self._sites()):
             return
-        await self._store.put(KEY, b"{}")
+        await self._store.transaction({}, [Put(KEY, b"{}"), FREES_SPACE])  # a drop on a full disk needs it
         for datacenter, site in awaited.items():
             if not await self._is_confirmed(site):
                 _log.warning("standby.awaited", datacenter=datacenter)

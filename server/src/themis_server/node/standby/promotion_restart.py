@@ -87,10 +87,13 @@ def load_outcome(local: LocalCache) -> Outcome | None:
 
 
 def data_groups(topology: Topology) -> set[int]:
-    """Return the groups that may hold acknowledged writes: the metadata, and shards that own keys or are moving any."""
+    """Return the groups that may hold acknowledged writes: the metadata, and shards that own or hand over keys."""
     owners = topology.owners
-    moving = {group for move in topology.moves if move.is_active for group in (move.source, move.target)}
-    return {meta.GROUP, *moving, *(shard.group for shard in topology.shards if shard.shard_id in owners)}
+    return {meta.GROUP, *_handing_over(topology), *(one.group for one in topology.shards if one.shard_id in owners)}
+
+
+def _handing_over(topology: Topology) -> set[int]:
+    return {group for move in topology.moves if move.state == "committed" for group in (move.source, move.target)}
 
 
 async def finish_promotion(config: Config) -> None:
@@ -170,12 +173,11 @@ def _losses(opened: OpenDirectory, survey: Survey, promotion: Promotion, plan: P
 
 
 def _moving(topology: Topology, shards: Mapping[int, ShardEnd]) -> tuple[int, ...]:
-    finishing = {group for move in topology.moves if move.state == "committed" for group in (move.source, move.target)}
+    settled = shards.keys() - _handing_over(topology)
     return tuple(
         shard.group
         for shard in topology.shards
-        if shard.group in shards.keys() - finishing
-        and ownership.load(shards[shard.group].state, shard.group).epoch != shard.ranges_since
+        if shard.group in settled and ownership.load(shards[shard.group].state, shard.group).epoch != shard.ranges_since
     )
 
 

@@ -2,6 +2,7 @@
 
 import asyncio
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from msgspec.structs import replace
@@ -13,6 +14,7 @@ from themis_server.gateway.shards.standby import StandbySites
 from themis_server.metadata.topology import sites
 from themis_server.node.standby.barrier import BarrierFollower
 from themis_server.node.storage.local_values import DiskMetadataCache
+from themis_server.shard.proposals.disk_reserve import may_use_reserve
 
 
 def west(*names):
@@ -43,6 +45,15 @@ async def test_a_barrier_waits_for_so_many_nodes_that_every_promotion_has_one(mo
         barrier = StandbySites(view, node.store, confirm).barrier()
 
         await (barrier if passes else refused(barrier, ErrorCode.NOT_READY))
+
+
+async def test_a_full_disk_accepts_a_barrier_since_a_drop_waits_for_it(monkeypatch):
+    async with InProcess() as node:
+        view = SimpleNamespace(current=replace(node.topology.current, nodes=(ME, *west("a"))))
+        monkeypatch.setattr(node, "propose", propose := Mock(wraps=node.propose))
+        await StandbySites(view, node.store, lambda _: asyncio.sleep(0)).barrier()
+
+    assert may_use_reserve(propose.call_args.args[1], is_exhausted=True)
 
 
 def test_a_further_process_counts_for_a_promotion_only_beside_the_first_of_its_machine():
