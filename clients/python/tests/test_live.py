@@ -258,6 +258,15 @@ def test_points_are_read_with_the_times_that_they_have(
     (one,) = client.query_points("ticks", start=found.time[at], end=found.time[at + 1], unit=unit)
     text = "FOR p IN POINTS(ticks, @a, @b, null, {unit: @u}) RETURN p.n"
     assert one.values["n"] == client.query(text, a=rows[at], b=rows[at + 1], u=unit or "ms") == [at]
+    for bound, count in (
+        ("@t", at),
+        ("'2026-01-01T01:00:00.000000001+01:00'", at),
+        ("DATE_TIMESTAMP(2026, 1, 1)", at - 1),
+        ("@d", times.index(start + 100_000)),
+    ):
+        given = {"@t": {"t": rows[at]}, "@d": {"d": datetime(2026, 1, 1, 0, 0, 0, 100, UTC)}}.get(bound, {})
+        text = f"FOR p IN POINTS(ticks, null, null, null, {{unit: @u}}) FILTER p.time < {bound} RETURN p.n"
+        assert client.query(text, u=unit or "ms", **given) == list(range(count)), bound
 
 
 def test_a_decimal_in_a_point_is_a_number(endpoint: str, connect: Connect, namespace: str) -> None:

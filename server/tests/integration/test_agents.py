@@ -163,6 +163,12 @@ def test_remote_read_takes_the_texts_of_a_document_for_labels(node: Node) -> Non
     assert [(label.name, label.value) for label in result.timeseries[0].labels] == [("job", "a")]
 
 
+def test_a_remote_read_has_a_limited_number_of_queries(node: Node) -> None:
+    _prometheus(node, "write", "many", sent(one({"job": "a"}, [(1, 1.0)])))
+    bodies = [MESSAGES["ReadRequest"](queries=[{"end_timestamp_ms": 9}] * count) for count in (100, 101)]
+    assert [_prometheus(node, "read", "many", body.SerializeToString()).status_code for body in bodies] == [200, 400]
+
+
 def test_a_client_checks_the_health_and_creates_its_database(node: Node) -> None:
     with _client(node) as client:
         assert HealthService(client.api_client).get_health().status == "pass"

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 ANY_MEDIA_TYPE: Final = "*/*"
 # Beside its documents, a transaction has the URNs, names and versions of up to 20,000 operations.
 _TRANSACTION_OVERHEAD_BYTES: Final = 12 * 1024 * 1024
-_SMALL_BODY_BYTES_MAX: Final = 64 << 10
+SMALL_BODY_BYTES_MAX: Final = 64 << 10
 _SAVED_QUERY_ROWS: Final = frozenset({"getSavedQueryJson", "getSavedQueryCsv"})
 _TARGET_LENGTH_MAX: Final = 512
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
@@ -84,7 +84,7 @@ def _body_limit(kind: str | None, limits: Limits) -> int:
         return min(limits.batch_bytes_max + _TRANSACTION_OVERHEAD_BYTES, limits.bodies_bytes_max)
     if kind == "query":
         return min(max(limits.query_bytes_max, limits.body_bytes_max), limits.bodies_bytes_max)
-    return limits.batch_bytes_max if kind == "batch" else _SMALL_BODY_BYTES_MAX
+    return limits.batch_bytes_max if kind == "batch" else SMALL_BODY_BYTES_MAX
 
 
 class Call(msgspec.Struct, eq=False):

@@ -198,6 +198,12 @@ def check_count(items: Sized, pointer: str, most: int) -> None:
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
 
 
+def check_at_most(items: Sized, pointer: str, most: int) -> None:
+    """Like `check_count`, for an array that may be empty."""
+    if items:
+        check_count(items, pointer, most)
+
+
 def _invalid_json(raw: bytes, error: Exception) -> ThemisServerError:
     if isinstance(error, RecursionError):
         return ThemisServerError(ErrorCode.JSON_TOO_DEEP, "the body nests too deeply")

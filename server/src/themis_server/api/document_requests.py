@@ -9,10 +9,10 @@ from msgspec import UNSET
 
 from themis_server._generated import models
 from themis_server._generated.names import InvalidName, Key, key_of
-from themis_server.api.codec import DocumentRules, check_document, decode_body
+from themis_server.api.codec import DocumentRules, check_at_most, check_document, decode_body
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.coordinator.documents import statements
-from themis_server.coordinator.documents.projection import Projection, parse_fields, parse_projection
+from themis_server.coordinator.documents.projection import PATHS_MAX, Projection, parse_fields, parse_projection
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape, Selection
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
@@ -34,6 +34,7 @@ _MEMBERS: Final = {
 _ENVELOPE_DEPTH: Final = 3
 """The levels that a body adds to the values in it."""
 
+_SORT_PATHS_MAX: Final = 16
 _read_decoder: Final = msgspec.json.Decoder(models.DocumentRead)
 _write_decoder: Final = msgspec.json.Decoder(models.DocumentWrite)
 _encode: Final = msgspec.json.Encoder().encode
@@ -51,6 +52,8 @@ class DocumentRequestParser:
         """Parse a `DocumentRead`; `token` is the session token, if any."""
         body = decode_body(_read_decoder, raw, strict=self._strict)
         selection = self._target(body, raw)
+        check_at_most(body.sort or (), "/sort", _SORT_PATHS_MAX)
+        check_at_most(body.fields or (), "/fields", PATHS_MAX)
         sort, projection, skip = body.sort or [], _projection(body), body.skip or 0
         if body.op == "count":
             statement = statements.count(selection)

@@ -9,7 +9,7 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.codec import check_count
+from themis_server.api.codec import check_at_most, check_count
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
@@ -48,6 +48,7 @@ def _parse_foreign_keys(definitions: Sequence[models.ForeignKeyDefinition], sche
         if any([key.name == name for key in keys]):
             raise _invalid(f"two foreign keys are called {name!r}; give each its own name", f"{pointer}/name")
         referenced = () if definition.referenced_fields is msgspec.UNSET else tuple(definition.referenced_fields)
+        check_at_most(referenced, f"{pointer}/referenced_fields", FOREIGN_KEY_FIELDS_MAX)
         keys.append(ForeignKeyRecord(name, fields, definition.references, referenced, on_delete))
     return keys
 

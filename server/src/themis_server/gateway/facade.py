@@ -89,7 +89,7 @@ class Gateway:
         default_placement: PlacementMode = "hashed",
     ) -> None:
         self._now_s = clock.monotonic_s
-        self._request_timeout_s = request_timeout_s
+        self.request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
         self.jobs = jobs
         self.ingestion = ingestion
@@ -159,7 +159,7 @@ class Gateway:
 
     def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
         """Return the context of a request that begins now."""
-        deadline_s = self._now_s() + self._request_timeout_s
+        deadline_s = self._now_s() + self.request_timeout_s
         if consistency is STRONG or consistency.level == Level.STRONG:
             return RequestContext(consistency, deadline_s, principal, usage=usage_of(principal))
         shard_map = self.routing.shard_map_for(consistency)

@@ -28,7 +28,14 @@ from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_
 from themis_server.schema.backfill import Backfill, required_attributes
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.interim import interim_schema
-from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
+from themis_server.schema_changes.request import (
+    Omissions,
+    Request,
+    WantedCollection,
+    WantedGraph,
+    located,
+    require_few_collections,
+)
 from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -87,18 +94,23 @@ class Planner:
         """Return the plan; raises the errors of the operations that change one definition."""
         omissions = Omissions(is_lenient=request.is_lenient)
         omissions.found += request.left_out
+        refused_indexes: dict[str, list[str]] = {}
+        for one in request.left_out:
+            if one.kind == "index":
+                refused_indexes.setdefault(one.collection, []).append(one.name)
         for wanted in request.collections:
             with located(wanted.pointer, f"the collection {wanted.name}"):
                 self._add(wanted)
             if wanted.name in self._drafts:
-                self._declare_indexes(self._drafts[wanted.name], omissions)
+                self._declare_indexes(self._drafts[wanted.name], refused_indexes.get(wanted.name, ()), omissions)
         graphs, kept = list[StagedGraph](), self._kept_graphs(request)
         for graph in request.graphs:
             with omissions.optional(graph.pointer, "", "graph", graph.name):
                 self._add_members(graph.record)
                 graphs.append(StagedGraph(graph.name, self._with_indexes(graph.record), graph.record.integrity))
         # A graph whose successor is refused stays as it is.
-        for graph in [one for one in kept if one.name not in {staged.name for staged in graphs}]:
+        staged_graphs = {one.name for one in graphs}
+        for graph in [one for one in kept if one.name not in staged_graphs]:
             if not self._is_affected(graph.record):
                 continue
             self._add_members(graph.record)
@@ -172,14 +184,14 @@ class Planner:
             raise model_mismatch(self._namespace, wanted.name, staged.model, wanted.model)
         return replace(staged, replaced=0 if replaced is None else replaced.id)
 
-    def _declare_indexes(self, draft: _Draft, omissions: Omissions) -> None:
-        name = draft.staged.name
+    def _declare_indexes(self, draft: _Draft, refused: Sequence[str], omissions: Omissions) -> None:
+        name, earlier = draft.staged.name, len(omissions.found)
         for pointer, index in (draft.wanted.indexes or {}).items():
             with omissions.optional(pointer, name, "index", index.name):
                 draft.indexes.declare(index)
-        for one in omissions.found if draft.live is not None else ():
-            if (one.collection, one.kind) == (name, "index"):
-                draft.indexes.keep(one.name)
+        if draft.live is not None:
+            for index_name in (*refused, *[one.name for one in omissions.found[earlier:]]):
+                draft.indexes.keep(index_name)
 
     def _is_new(self, name: str) -> bool:
         return name in self._drafts and self._drafts[name].live is None
@@ -270,14 +282,16 @@ class Planner:
     def _add_members(self, graph: GraphRecord) -> None:
         """Create the missing collections of a graph, once all are known to suit it."""
         models = dict.fromkeys(graph.vertex_collections, "document") | dict.fromkeys(graph.edge_collections, "graph")
+        require_few_collections(len(self._drafts) + len(models.keys() - self._drafts.keys()))
+        edge_collections, needed = set(graph.edge_collections), _members(graph) if graph.integrity else set()
         for name in models:
             if name in self._dropped:
                 raise collection_not_found(self._namespace, name)
             draft, live = self._drafts.get(name), self._existing(name)
             model = draft.staged.model if draft is not None else models[name] if live is None else live.record.model
-            if name in graph.edge_collections and model != models[name]:
+            if name in edge_collections and model != models[name]:
                 raise model_mismatch(self._namespace, name, model, models[name])
-            if graph.integrity and name in _members(graph):
+            if name in needed:
                 require_referable(name, model)
         for name, model in models.items():
             if name not in self._drafts:

@@ -12,6 +12,10 @@ from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.catalog.schema_changes import ConstraintKind, ConstraintViolation
 from themis_server.metadata.catalog.schemas import SchemaRecord
 
+COLLECTIONS_MAX: Final = 2000
+"""More cannot be published (see `publication`), so they are not planned."""
+OMISSIONS_MAX: Final = 10_000
+
 _REFUSALS: Final = (
     ErrorCode.INVALID_BODY,
     ErrorCode.INTEGER_OUT_OF_RANGE,
@@ -59,6 +63,16 @@ class Request(NamedTuple):
     left_out: Sequence[ConstraintViolation] = ()
 
 
+def require_few_collections(count: int) -> None:
+    """Raise transaction_too_large if a change is certain to define too many collections."""
+    if count > COLLECTIONS_MAX:
+        raise ThemisServerError(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            f"a change of {count:,} or more collections does not fit into one metadata transaction, which has room for "
+            "about 500 collections; split it",
+        )
+
+
 @contextmanager
 def located(pointer: str, subject: str) -> Iterator[None]:
     """Make the refusal of a definition say which one it is about."""
@@ -87,6 +101,9 @@ class Omissions:
             except ThemisServerError as error:
                 if not self.is_lenient or error.code not in _REFUSALS:
                     raise
+                if len(self.found) >= OMISSIONS_MAX:
+                    detail = f"a lenient change leaves out at most {OMISSIONS_MAX:,} definitions; correct or split it"
+                    raise ThemisServerError(ErrorCode.TRANSACTION_TOO_LARGE, detail) from None
                 self.found.append(ConstraintViolation(collection, kind, name, error.detail))
 
 

@@ -19,20 +19,19 @@ _INFINITIES: Final = {np.inf: "Infinity", -np.inf: "-Infinity"}
 
 def as_json(results: Sequence[Series], unit: Unit) -> bytes:
     """Return series as JSON: `PointsFound` of the specification."""
-    series: list[dict[str, Any]] = []
+    series: list[orjson.Fragment] = []
     before, times = None, dict[str, orjson.Fragment]()
     for item in results:
         if (raw := item.points.times.tobytes()) != before:  # consecutive series usually share their timestamps
             before, times = raw, _times(item.points.times, unit)
-        fields = item.points.fields
+        fields = dict(item.points.fields)
         infinite = [name for name, column in fields.items() if _has_infinity(column)]
         values = {name: _with_nulls(column) for name, column in fields.items()}
         for name in infinite:
             values[name] = [_INFINITIES.get(value, value) for value in np.asarray(values[name], object).tolist()]
-        series.append({"tags": item.tags, **times, "values": values})
-        if infinite:
-            series[-1]["infinite_fields"] = infinite
-    return orjson.dumps({"series": series}, option=_NUMPY)
+        members = {"tags": item.tags, **times, "values": values, **({"infinite_fields": infinite} if infinite else {})}
+        series.append(orjson.Fragment(memoryview(orjson.dumps(members, option=_NUMPY)).tobytes()))  # without its slack
+    return orjson.dumps({"series": series})
 
 
 def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:

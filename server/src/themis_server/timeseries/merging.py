@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
@@ -54,6 +54,28 @@ def sort_points(points: Points) -> Points:
 def take_points(points: Points, rows: slice | NDArray[Any]) -> Points:
     """Select points by slice, index or mask."""
     return Points(points.times[rows], {name: take_rows(column, rows) for name, column in points.fields.items()})
+
+
+def view_points(points: Points, rows: slice) -> Points:
+    """Like `take_points`, but columns are made on access: those of many short series would outweigh their values."""
+    return Points(points.times[rows], _ColumnViews(points.fields, rows))
+
+
+class _ColumnViews(Mapping[str, Column]):
+    __slots__ = ("_columns", "_rows")
+
+    def __init__(self, columns: Mapping[str, Column], rows: slice) -> None:
+        self._columns = columns
+        self._rows = rows
+
+    def __getitem__(self, name: str) -> Column:
+        return take_rows(self._columns[name], self._rows)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._columns)
+
+    def __len__(self) -> int:
+        return len(self._columns)
 
 
 def within(points: Points, start: int, end: int) -> Points:

@@ -20,13 +20,17 @@ from themis_server.timeseries.fills import CARRYING_FILLS, Anchors, Fill, fill_g
 from themis_server.timeseries.folding import Cells, Fold
 from themis_server.timeseries.grids import WINDOWS_MAX, Grid, InvalidWindow, WindowSize, grid_between, window_start
 from themis_server.timeseries.memory import MemoryExceeded
-from themis_server.timeseries.merging import take_points
+from themis_server.timeseries.merging import take_points, view_points
 from themis_server.timeseries.partitioning import run_starts
 from themis_server.timeseries.points import Column, Points, Series
 from themis_server.timeseries.rows import bucket_of, start_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 _SLOTS_MAX: Final = 1 << 62
+_COLUMNS_MAX: Final = 100_000
+"""A result with more, in all its series, shares its arrays."""
+_STATE_BYTES: Final = 512
+"""What the objects of a field take for each aggregate, and twice besides, however few windows it has."""
 _COPIES: Final = 2
 """Merging states and sorting values make a copy."""
 _UNMERGED_SHARE: Final = 16
@@ -86,6 +90,7 @@ class WindowAggregation:
         self._extents: dict[int, tuple[int, int]] = {}
         """The first and last time of each series that has points in the time range."""
         self._earlier: set[int] = set()
+        self._names: set[str] = set()
         self._earliest, self._day = TIME_MAX, TIME_MIN
         self.fields: dict[int, dict[str, bool]] = {}
         """For each series with points, whether each of its fields has numbers."""
@@ -136,6 +141,9 @@ class WindowAggregation:
             known = self.fields.setdefault(series, {})
             for name, column in points.fields.items():
                 known[name] = known.get(name, False) or numeric(column) is not None
+            self._names.update(points.fields)
+        if len(self._names) * (len(self._query.functions) + 2) * _STATE_BYTES > self._bytes_max * _COPIES:
+            raise MemoryExceeded(f"the aggregates of {len(self._names):,} fields")
         with _quietly():
             fold.add(chunk)
 
@@ -207,8 +215,9 @@ class WindowAggregation:
             present = done[name].present
             shown.update(np.unique(group_of if present is None else group_of[present]).tolist())
         ends, combined = np.searchsorted(group_of, np.arange(len(groups) + 1)).tolist(), Points(times, done)
+        select = take_points if len(groups) * len(done) <= _COLUMNS_MAX else view_points
         return [
-            Series(self._group_tags[group], take_points(combined, slice(ends[rank], ends[rank + 1])))
+            Series(self._group_tags[group], select(combined, slice(ends[rank], ends[rank + 1])))
             for rank, group in enumerate(groups)
             if rank in shown and ends[rank + 1] > ends[rank]
         ]

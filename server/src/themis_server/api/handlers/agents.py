@@ -20,13 +20,14 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.reader import PointReader, memory_errors
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter, SeriesInput
 from themis_server.security.rights import Principal
 from themis_server.timeseries import line_protocol, prometheus
 from themis_server.timeseries.incoming import IncomingSeries
 from themis_server.timeseries.line_protocol import Precision
 from themis_server.timeseries.matching import InvalidMatcher, compile_matchers, is_cheap, match_all
+from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.prometheus import ReadQuery, RemoteWrite
 from themis_server.timeseries.protobuf import InvalidMessage
@@ -38,6 +39,8 @@ _INLINE_BYTES_MAX: Final = 64 << 10
 """Larger bodies are parsed in a thread, to keep the event loop responsive."""
 _CONCURRENT_COLLECTIONS: Final = 16
 _ERRORS_REPORTED_MAX: Final = 5
+READ_QUERIES_MAX: Final = 100
+"""In one remote read. Prometheus sends one."""
 _NAME_RULE: Final = "which has 1 to 63 letters, digits, _ . and -, and begins with neither . nor -"
 _WRITE_REQUESTS: Final = {
     prometheus.VERSION_1: prometheus.decode_write,
@@ -211,11 +214,17 @@ class AgentHandlers:
             )
         except InvalidMessage as error:
             raise _unreadable(f"the body is not a valid ReadRequest: {error}") from None
-        results = []
+        if len(read_queries) > READ_QUERIES_MAX:
+            raise _unreadable(f"the request has {len(read_queries):,} queries; send at most {READ_QUERIES_MAX}")
+        results, size = [], 0
         with call.as_query(str(query["namespace"])):
             for read_query in read_queries:
+                with memory_errors(self._reading.memory_bytes_max):
+                    if size > self._reading.memory_bytes_max:
+                        raise MemoryExceeded("the results of the request's earlier queries")
                 found = self._find(call.principal, str(query["namespace"]), str(query["collection"]), read_query)
                 results.append(await call.cancel_on_disconnect(found))
+                size += sum([points_bytes(one.points) for one in results[-1]])
         encoded = await asyncio.to_thread(prometheus.encode_read_response, results)
         return Response(200, encoded, "Content-Encoding: snappy\r\n", "application/x-protobuf")
 

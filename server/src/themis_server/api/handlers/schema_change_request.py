@@ -8,30 +8,41 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Annotated, Any, Final
+from typing import Annotated, Final, NamedTuple
 
 import msgspec
 from msgspec import UNSET, Raw, UnsetType
+from msgspec.structs import replace
 
 from themis_server._generated import models
-from themis_server.api.codec import check_count, decode_body
+from themis_server.api.call import SMALL_BODY_BYTES_MAX
+from themis_server.api.codec import check_at_most, decode_body
+from themis_server.api.foreign_keys import FOREIGN_KEYS_MAX
 from themis_server.api.handlers.graph import graph_record
 from themis_server.api.handlers.index_definition import global_index_name
 from themis_server.api.handlers.indexes import IndexHandlers
-from themis_server.api.handlers.schemas import SchemaHandlers, with_kept_constraints
+from themis_server.api.handlers.schemas import CHECKS_MAX, SchemaHandlers, with_kept_constraints
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.catalog.schema_changes import ConstraintKind
 from themis_server.metadata.catalog.schemas import SchemaRecord
-from themis_server.schema_changes.request import Omissions, Request, WantedCollection, WantedGraph, located
+from themis_server.schema_changes.request import (
+    Omissions,
+    Request,
+    WantedCollection,
+    WantedGraph,
+    located,
+    require_few_collections,
+)
 from themis_server.security.rights import Principal
 
 _DEFINITIONS_MAX: Final = 1000
 """Of each kind in one collection, before the refused ones are left out."""
 _LISTED_MAX: Final = 10_000
 _NAME_CHARS_MAX: Final = 100
+_PARTS_MAX: Final = {"generated": CHECKS_MAX, "checks": CHECKS_MAX, "foreign_keys": FOREIGN_KEYS_MAX}
 
 _Name = Annotated[str, msgspec.Meta(pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
 
@@ -75,6 +86,16 @@ class _SchemaParts(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=Tru
     foreign_keys: list[Raw] = []
 
 
+class _Part(NamedTuple):
+    """A generator, check or foreign key of a schema."""
+
+    kind: ConstraintKind
+    name: str
+    key: str
+    value: Raw
+
+
+_encode: Final = msgspec.json.encode
 _body: Final = msgspec.json.Decoder(_Body)
 _parts: Final = msgspec.json.Decoder(_SchemaParts)
 _index: Final = msgspec.json.Decoder(models.IndexCreate)
@@ -93,8 +114,9 @@ class RequestParser:
     async def parse(self, namespace: str, raw: bytes, principal: Principal) -> Request:
         """Return a request."""
         body = decode_body(_body, raw, strict=self._strict_json)
-        for pointer, listed in ("/collections", body.collections), ("/graphs", body.graphs):
-            _require_at_most(listed, pointer, _LISTED_MAX)
+        for name in "collections", "graphs", "drop_graphs":
+            check_at_most(getattr(body, name), f"/{name}", _LISTED_MAX)
+        require_few_collections(sum([not one.drop for one in body.collections]))
         _require_distinct([one.name for one in body.collections], "/collections")
         omissions, collections, graphs = Omissions(is_lenient=body.lenient), [], []
         current = (
@@ -115,23 +137,25 @@ class RequestParser:
             await asyncio.sleep(0)
         for at, definition in enumerate(body.graphs):
             with omissions.optional(pointer := f"/graphs/{at}", "", "graph", _name_in(definition)):
-                graph = decode_body(_graph, bytes(definition), strict=False)
+                graph = decode_body(_graph, _small(definition), strict=False)
                 graphs.append(WantedGraph(graph.name, pointer, graph_record(graph, self._clock.unix_ms())))
+            await asyncio.sleep(0)
         _require_distinct([*[one.name for one in graphs], *body.drop_graphs], "/graphs")
         return Request(collections, graphs, body.drop_graphs, body.label, body.lenient, omissions.found)
 
     async def _parse_indexes(
         self, name: QualifiedName, collection: _Collection, pointer: str, principal: Principal, omissions: Omissions
     ) -> dict[str, IndexRecord]:
-        _require_at_most(collection.indexes or (), f"{pointer}/indexes", _DEFINITIONS_MAX)
+        check_at_most(collection.indexes or (), f"{pointer}/indexes", _DEFINITIONS_MAX)
         parsed: dict[str, IndexRecord] = {}
         for at, raw in enumerate(collection.indexes or ()):
             with omissions.optional(own := f"{pointer}/indexes/{at}", name.collection, "index", _name_in(raw)):
-                body = decode_body(_index, bytes(raw), strict=False)
+                body = decode_body(_index, _small(raw), strict=False)
                 index = await self._indexes.parse(name, body, principal)
                 if index.is_global and body.name is UNSET:
-                    index = msgspec.structs.replace(index, name=global_index_name(index.name, list(parsed.values())))
+                    index = replace(index, name=global_index_name(index.name, list(parsed.values())))
                 parsed[own] = index
+            await asyncio.sleep(0)
         return parsed
 
     async def _parse_schema(self, namespace: str, wanted: WantedCollection, raw: bytes, _: Omissions) -> SchemaRecord:
@@ -141,38 +165,71 @@ class RequestParser:
     async def _parse_reduced(
         self, namespace: str, wanted: WantedCollection, raw: bytes, omissions: Omissions
     ) -> SchemaRecord:
-        """Add the parts of a refused schema to its primary key one by one, and keep those that are accepted."""
+        """Leave out those parts of a refused schema that are refused. Its primary key stays."""
         pointer = f"{wanted.pointer}/schema"
-        whole = Omissions(is_lenient=True)
-        with whole.optional(pointer, wanted.name, "schema", ""):
-            record = await self._schemas.parse(namespace, raw)
-        if not whole.found:
+        if (record := await self._try_schema(namespace, raw)) is not None:
             return record
         with located(pointer, f"the schema of {wanted.name}"):
             parts = decode_body(_parts, raw, strict=False)
-            for name in ("generated", "checks", "foreign_keys"):
-                _require_at_most(getattr(parts, name), f"/{name}", _DEFINITIONS_MAX)
-        kept = _SchemaParts(Raw(b"{}"), parts.primary_key, parts.primary_key_index)
-        record = await self._parse_schema(namespace, wanted, msgspec.json.encode(kept), omissions)
-        for kind, name, member, value in _parts_of(parts):
-            with omissions.optional(pointer, wanted.name, kind, name):
-                known = getattr(kept, member)
-                joined = value if member == "schema" else known + value if member == "foreign_keys" else known | value
-                extended = msgspec.structs.replace(kept, **{member: joined})
-                record, kept = await self._schemas.parse(namespace, msgspec.json.encode(extended)), extended
-            await asyncio.sleep(0)
-        return record
+            for name in _PARTS_MAX:
+                check_at_most(getattr(parts, name), f"/{name}", _DEFINITIONS_MAX)
+        bare = kept = _SchemaParts(Raw(b"{}"), parts.primary_key, parts.primary_key_index)
+        await self._parse_schema(namespace, wanted, _encode(bare), omissions)
+        with omissions.optional(pointer, wanted.name, "schema", ""):
+            await self._schemas.parse(namespace, _encode(shaped := replace(bare, schema=parts.schema)))
+            kept = shaped
+
+        async def accepted(base: _SchemaParts, member: str, given: Iterable[_Part], *, is_alone: bool) -> list[_Part]:
+            """Return the parts that can be added to `base`: each alone, or with the earlier ones."""
+            found: list[_Part] = []
+            for part in given:
+                with omissions.optional(pointer, wanted.name, part.kind, part.name):
+                    if len(found) == _PARTS_MAX[member]:
+                        detail = f"a schema has at most {len(found)} members in {member}; remove or combine some"
+                        raise ThemisServerError(ErrorCode.INVALID_BODY, detail)
+                    tried = [part] if is_alone else [*found, part]
+                    await self._schemas.parse(namespace, _encode(_with_parts(base, member, tried)))
+                    found.append(part)
+                await asyncio.sleep(0)
+            return found
+
+        # Parts are tried alone, so that each costs no more than its size. Only checks never conflict with others.
+        valid = {name: await accepted(bare, name, _parts_of(parts, name), is_alone=True) for name in _PARTS_MAX}
+        for member in "generated", "foreign_keys":
+            together = _encode(_with_parts(kept, member, valid[member]))
+            if valid[member] and await self._try_schema(namespace, together) is None:
+                valid[member] = await accepted(kept, member, valid[member], is_alone=False)
+            kept = _with_parts(kept, member, valid[member])
+        return await self._parse_schema(
+            namespace, wanted, _encode(_with_parts(kept, "checks", valid["checks"])), omissions
+        )
+
+    async def _try_schema(self, namespace: str, raw: bytes) -> SchemaRecord | None:
+        with Omissions(is_lenient=True).optional("", "", "schema", ""):
+            return await self._schemas.parse(namespace, raw)
+        return None
 
 
-def _parts_of(parts: _SchemaParts) -> Iterator[tuple[ConstraintKind, str, str, Any]]:
-    """Yield the kind and name of each optional part, with the member that it extends, and by what."""
-    yield "schema", "", "schema", parts.schema
-    for name, generator in parts.generated.items():
-        yield "schema", f"generator {name}", "generated", {name: generator}
-    for name, check in parts.checks.items():
-        yield "check", name, "checks", {name: check}
-    for key in parts.foreign_keys:
-        yield "foreign_key", _name_in(key), "foreign_keys", [key]
+def _parts_of(parts: _SchemaParts, member: str) -> Iterator[_Part]:
+    if member == "foreign_keys":
+        return (_Part("foreign_key", _name_in(key), "", key) for key in parts.foreign_keys)
+    if member == "checks":
+        return (_Part("check", name, name, check) for name, check in parts.checks.items())
+    return (_Part("schema", f"generator {name}", name, generator) for name, generator in parts.generated.items())
+
+
+def _with_parts(base: _SchemaParts, member: str, parts: Sequence[_Part]) -> _SchemaParts:
+    if member == "foreign_keys":
+        return replace(base, foreign_keys=[part.value for part in parts])
+    return replace(base, **{member: {part.key: part.value for part in parts}})
+
+
+def _small(definition: Raw) -> bytes:
+    """Return a definition, which may be as large as the operation that sets it alone allows."""
+    if len(definition) > SMALL_BODY_BYTES_MAX:
+        detail = f"it has {len(definition):,} bytes, and the limit is {SMALL_BODY_BYTES_MAX:,}; shorten it"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail)
+    return bytes(definition)
 
 
 def _wanted(body: _Collection, pointer: str) -> WantedCollection:
@@ -197,11 +254,6 @@ def _name_in(definition: Raw) -> str:
     parsed = msgspec.json.decode(definition)
     name = parsed.get("name") or parsed.get("fields") if isinstance(parsed, dict) else None
     return (f"on {', '.join(map(str, name))}" if isinstance(name, list) else str(name or ""))[:_NAME_CHARS_MAX]
-
-
-def _require_at_most(items: Sequence[object], pointer: str, most: int) -> None:
-    if items:
-        check_count(items, pointer, most)
 
 
 def _require_distinct(names: Iterable[str], pointer: str) -> None:

@@ -15,12 +15,14 @@ from themis_server.api.catalog import page_by_name, run_idempotent
 from themis_server.api.handlers.schema_change_request import RequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.catalog import TransactionExtras
 from themis_server.metadata.catalog.schema_changes import SchemaChange
 from themis_server.schema_changes.records import ChangeRecords, Recorder
 from themis_server.schema_changes.request import Request
+from themis_server.security.rights import Principal
 
 _encode: Final = msgspec.json.Encoder().encode
 
@@ -73,7 +75,7 @@ class SchemaChangeHandlers:
     async def _submit(self, call: Call, store: Callable[[Request, Recorder], Awaitable[None]]) -> Response:
         call.query()
         raw = await call.body()
-        request = await self._parser.parse(call.path_values()[0], raw, call.principal)
+        request = await call.cancel_on_disconnect(self._parse(call.path_values()[0], raw, call.principal))
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             body = b""
@@ -87,6 +89,17 @@ class SchemaChangeHandlers:
             return 202, body
 
         return await run_idempotent(self._changes, call, raw, change)
+
+    async def _parse(self, namespace: str, raw: bytes, principal: Principal) -> Request:
+        limit_s = self._gateway.request_timeout_s
+        try:
+            async with asyncio.timeout(limit_s):
+                return await self._parser.parse(namespace, raw, principal)
+        except TimeoutError:
+            detail = (
+                f"compiling the definitions takes more than {limit_s:g} s (limits.request_timeout_s); split the change"
+            )
+            raise ThemisServerError(ErrorCode.TRANSACTION_TOO_LARGE, detail) from None
 
     async def get(self, call: Call) -> Response:
         """Describe a change, after waiting for its end."""

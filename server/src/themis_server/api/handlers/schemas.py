@@ -13,7 +13,7 @@ from themis_server._generated import models
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.api.call import Call
 from themis_server.api.catalog import run_idempotent, time_of
-from themis_server.api.codec import check_integers, decode_body
+from themis_server.api.codec import check_at_most, check_integers, decode_body
 from themis_server.api.foreign_keys import compile_schema, foreign_key_model
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -41,8 +41,9 @@ _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
-_CHECKS_MAX: Final = 64
 _UNGATED_TYPES: Final = frozenset({*TEMPORAL, "interval", "char"})
+CHECKS_MAX: Final = 64
+_KEY_FIELDS_MAX: Final = 16
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",
     "references": "declare references to other collections in foreign_keys",
@@ -252,6 +253,7 @@ def _reject_unsupported(raw: bytes) -> None:
 
 
 def _key(fields: Sequence[str]) -> tuple[str, ...]:
+    check_at_most(fields, "/primary_key", _KEY_FIELDS_MAX)
     for at, field in enumerate(fields):
         if field in fields[:at]:
             raise _invalid(f"{field} is listed twice", f"/primary_key/{at}")
@@ -276,8 +278,8 @@ def _exact_text(schema: msgspec.Raw) -> str:
 
 def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str) -> dict[str, str]:
     values = _object(raw, what)
-    if len(values) > _CHECKS_MAX:
-        raise _invalid(f"at most {_CHECKS_MAX} {what} are allowed", f"/{what}")
+    if len(values) > CHECKS_MAX:
+        raise _invalid(f"at most {CHECKS_MAX} {what} are allowed", f"/{what}")
     for name, value in values.items():
         if not isinstance(value, str):
             raise _invalid("the value must be a string", f"/{what}/{name}")

@@ -18,7 +18,7 @@ from themis_server._generated.models import (
 )
 from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, decode_body
+from themis_server.api.codec import DocumentRules, check_at_most, decode_body
 from themis_server.api.consistency import multi_shard_headers
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -34,7 +34,7 @@ from themis_server.gateway.transactions.tokens import (
     decode_token,
     encode_token,
 )
-from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.reads import READS_MAX, StatementReads
 
 _decoder: Final = msgspec.json.Decoder(TransactionRequest)
 
@@ -118,6 +118,8 @@ class TransactionHandlers:
         return Response(200, msgspec.json.encode(handle))
 
     async def _reserve(self, call: Call, retry: TransactionRetry) -> TransactionHandle:
+        check_at_most(retry.read or (), "/retry/read", READS_MAX)
+        check_at_most(retry.written or (), "/retry/written", READS_MAX)
         urns = dict.fromkeys(retry.read or (), False) | dict.fromkeys(retry.written or (), True)
         call.use_urns(list(urns))
         try:
@@ -157,4 +159,5 @@ class TransactionHandlers:
 
 
 def _reads(texts: Sequence[str], pointer: str) -> list[StatementReads]:
+    check_at_most(texts, pointer, READS_MAX)
     return [decode_reads(text, f"{pointer}/{at}") for at, text in enumerate(texts)]

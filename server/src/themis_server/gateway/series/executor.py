@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain
 from typing import Final, TypeVar
 
 import numpy as np
@@ -202,18 +203,17 @@ async def _fold(
 
 def _results(aggregation: WindowAggregation, request: SeriesRequest) -> list[Series]:
     series = {number: own for number, own in sorted(aggregation.fields.items()) if own or not request.fields}
-    columns = [column for own in series.values() for column in own.items()]
-    if not columns:
+    if not (column_count := sum(map(len, series.values()))):
         return []
-    fields = dict.fromkeys([name for name, _ in columns])
+    fields = dict.fromkeys(chain.from_iterable(series.values()))
     # Every series gets the columns of all, so unnamed fields need a limit.
-    if not request.fields and len(series) * len(fields) - len(columns) > MISSING_FIELDS_MAX:
+    if not request.fields and len(series) * len(fields) - column_count > MISSING_FIELDS_MAX:
         raise _invalid(
             f"the {len(series):,} series have {len(fields):,} different fields, and together may lack at most "
             f"{MISSING_FIELDS_MAX:,} of each other's: select fewer by fields or tags",
             "/fields",
         )
-    numbers = {name for name, has_numbers in columns if has_numbers}
+    numbers = {name for own in series.values() for name, has_numbers in own.items() if has_numbers}
     every_pair = {
         f"{field}_{function}": Aggregate(function, field) for field in fields for function in request.aggregates
     }

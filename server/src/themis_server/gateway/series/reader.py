@@ -42,7 +42,7 @@ class PointReader:
         self._gateway = gateway
         self._shards = shards
         self._selector = SeriesSelector(gateway, shards)
-        self._memory_bytes_max = memory_bytes_max
+        self.memory_bytes_max = memory_bytes_max
         self._large_bytes_max = node_bytes_max // 2
         self._large_read = asyncio.Lock()
 
@@ -73,7 +73,7 @@ class PointReader:
     ) -> T:
         """Like `run`, for series that are given by their uuids and tags, and need not exist."""
         provenance, consistency = Provenance(self._shards.routing.me), handle.context.consistency
-        uuids, tags, limit = list(series), list(series.values()), self._memory_bytes_max
+        uuids, tags, limit = list(series), list(series.values()), self.memory_bytes_max
         source = PointSource(self._shards, handle.collection, consistency, provenance, uuids, tags, False, limit)
         return await self._read(source, read, may_grow=may_grow)
 
@@ -96,7 +96,7 @@ class PointReader:
             ThemisServerError: there is no such collection, a limit is exceeded, or shards cannot be read.
         """
         provenance, resolver = Provenance(self._shards.routing.me), self._gateway.resolver
-        limit = memory_bytes_max or self._memory_bytes_max
+        limit = memory_bytes_max or self.memory_bytes_max
 
         async def select(handle: CollectionHandle) -> PointSource:
             _require_model(handle.collection)
@@ -122,7 +122,7 @@ class PointReader:
             try:
                 return await repeat_after_moves(lambda: read(source))
             except MemoryExceeded:
-                if not (may_grow and self._memory_bytes_max <= limit < self._large_bytes_max):
+                if not (may_grow and self.memory_bytes_max <= limit < self._large_bytes_max):
                     raise
         async with self._large_read:
             with memory_errors(self._large_bytes_max, _NODE_SETTING):

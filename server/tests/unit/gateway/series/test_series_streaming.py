@@ -22,7 +22,7 @@ from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
 from themis_server.shard.reads import points
-from themis_server.timeseries import aggregates, reading
+from themis_server.timeseries import aggregates, reading, windows
 
 pytestmark = pytest.mark.medium
 
@@ -183,6 +183,21 @@ async def test_raw_points_are_returned_if_their_response_fits_the_limit(node: Se
 
     assert len(await node.find("cpu", memory_bytes_max=size)) == 1
     await refused(node.find("cpu", memory_bytes_max=size // 2), ErrorCode.QUERY_LIMIT)
+
+
+async def test_the_aggregates_of_each_field_count_towards_the_memory_limit(node: SeriesNode) -> None:
+    await node.write("cpu", {}, [1], **{f"n{number}": [number] for number in range(100)})
+    options = {"aggregates": tuple([f"p{number}" for number in range(20)]), "memory_bytes_max": 512 * KIB}
+    assert "100 fields" in (await refused(node.find("cpu", **options), ErrorCode.QUERY_LIMIT)).detail
+    assert (await node.find("cpu", fields=("n7",), **options))[0]["values"]["n7_p19"] == [7]
+
+
+async def test_series_that_share_their_columns_have_their_own_values(node: SeriesNode, monkeypatch) -> None:
+    await fill_irregularly(node)
+    options = {"every": "1d", "aggregates": ("count", "last")}
+    separate = await node.find("cpu", **options)
+    monkeypatch.setattr(windows, "_COLUMNS_MAX", 0)
+    assert await node.find("cpu", **options) == separate != []
 
 
 async def test_downsampling_divides_what_exceeds_the_memory_limit(node: SeriesNode) -> None:
