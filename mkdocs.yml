@@ -303,4 +303,5 @@ nav:
       - 0066 A standby site is part of the cluster: adr/0066-a-standby-is-part-of-the-cluster.md
       - 0067 Libraries do the plumbing: adr/0067-libraries-for-plumbing.md
       - 0071 Every number is a decimal: adr/0071-numbers-are-decimals.md
+      - 0075 Times are strings that compare by a key: adr/0075-times-are-strings-with-a-key.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

@@ -17,8 +17,8 @@ _INDEXES = {
     "kind": (["kind", "at"], {}),
     "spread": (["copy"], {"scope": "global"}),
     "first": (["first"], {"unique": True, "sparse": True}),
-    "age": (['DATE_DIFF("2026-02-01", at, "months")'], {}),
-    "late": (["n"], {"where": 'at > "2026-03-01T00:00:00.000Z"'}),
+    "age": (['DATE_DIFF("2026-02-01", copy, "months")'], {}),
+    "late": (["n"], {"where": 'at > "2026-03-01T00:00:00.0000001Z"'}),
 }
 
 
@@ -34,8 +34,8 @@ def _check(db, model):
         found = db.query("FOR e IN events FILTER e.first == @v RETURN e.at", {"v": bound})
         assert list(map(moment_of, found)) == [bound]
     check("e.at >= DATE_TIMESTAMP(@v)", BOUNDS[0].__le__, "2026-03-01")
-    check('DATE_DIFF("2026-02-01", e.at, "months") == @v', BOUNDS[0].__le__, 1)
-    check('e.at > "2026-03-01T00:00:00.000Z" && e.n >= @v', BOUNDS[0].__lt__, 0)
+    check('DATE_DIFF("2026-02-01", e.copy, "months") == @v', BOUNDS[0].__le__, 1)
+    check('e.at > "2026-03-01T00:00:00.0000001Z" && e.n >= @v', BOUNDS[0].__lt__, 0)
     odd = sorted([one for one in model if one["kind"]], key=lambda one: (moment_of(one["at"]), one["n"]), reverse=True)
     latest = db.query("FOR e IN events FILTER e.kind == 1 SORT e.at DESC, e.n DESC LIMIT 20 RETURN e.n")
     assert latest == [one["n"] for one in odd[:20]]
@@ -44,6 +44,8 @@ def _check(db, model):
 @pytest.mark.timeout(600)
 def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) -> None:
     model, program = events(), str(previous.prepare().program)
+    for one in model:
+        one["copy"] = spellings(moment_of(one["at"]))[one["n"] % 5]
     firsts = {moment_of(one["at"]): one["n"] for one in model}.values()
     held = {"cluster.auto_finalize": "false"}
     with (
@@ -51,9 +53,7 @@ def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) ->
         themis.connect([node.endpoint for node in cluster.nodes], timeout=120) as db,
     ):
         stored, twins = db.collection("events"), db.collection("twins")
-        stored.put_many(
-            [one | {"copy": one["at"], "first": one["at"] if one["n"] in firsts else None} for one in model]
-        )
+        stored.put_many([one | {"first": one["at"] if one["n"] in firsts else None} for one in model])
         for name, (fields, options) in _INDEXES.items():
             stored.create_index(fields, name=name, **options)
         twins.put_many([{"at": text} for text in spellings(BOUNDS[0])[:3]])
@@ -74,17 +74,17 @@ def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) ->
         ):
             hasty.collection("events").create_index(["ROUND(n, -1)"])
 
-        earlier = db.list_jobs()
+        earlier = db.admin.list_jobs()
         assert cluster.admin("upgrade", "finalize").returncode == 0
 
         def is_upgraded() -> bool:
-            jobs = [job for job in db.list_jobs() if job.kind == "index_build" and job not in earlier]
+            jobs = [job for job in db.admin.list_jobs() if job.kind == "index_build" and job not in earlier]
             return sum(job.state != "running" for job in jobs) == len(_INDEXES) + 1
 
         until(is_upgraded, "the upgrade of the indexes", 300)
 
         _check(db, model)
-        assert all(db.verify_index("events", name).sound for name in _INDEXES)
+        assert all(db.admin.verify_index("events", name).sound for name in _INDEXES)
         found = db.query("FOR e IN events FILTER e.at == @v RETURN e", {"v": BOUNDS[1]})
         assert found.stats.documents_looked_up + found.stats.documents_scanned == len(found)
         with pytest.raises(themis.UniqueViolation):

@@ -35,7 +35,7 @@ PATHS = ["scan", "columns", "index", "legacy index", "cluster", "sharded"]
 
 
 def spellings(moment: datetime) -> list[str]:
-    local = moment.replace(tzinfo=None)
+    local = moment.astimezone(UTC).replace(tzinfo=None)
     zones = [timezone(timedelta(minutes=minutes)) for minutes in (0, 14 * 60, -210, -12 * 60)]
     found = [moment.astimezone(zone).isoformat() for zone in zones]
     found += [local.isoformat(), str(local), f"{local.isoformat(timespec='microseconds')}000Z", f"{local}+00"]
@@ -240,11 +240,18 @@ def test_spilled_times_keep_their_order_and_spelling(rest: str, tmp_path: Path) 
     assert space.written_bytes
 
 
-@pytest.mark.parametrize("condition", ["e.at > DATE_TIMESTAMP(@t)", "e.at == DATE_ADD(@t, 1, 'second')"])
+@pytest.mark.parametrize(
+    "condition",
+    [
+        *("e.at > DATE_TIMESTAMP(@t)", "e.at == DATE_ADD(@t, 1, 'second')"),
+        *("e.ats ANY > DATE_TIMESTAMP(@t)", "DATE_TIMESTAMP(@t) IN e.ats"),
+    ],
+)
 def test_a_comparison_with_a_date_function_reads_only_its_matches(condition: str) -> None:
     store = MemoryStore()
-    store.create("events", events(with_numbers=True))
+    store.create("events", [one | {"ats": [one["at"]]} for one in events(with_numbers=True)])
     store.index("events", "at")
+    store.index("events", "ats[*]")
 
     found = run_query(f"FOR e IN events FILTER {condition} RETURN e", store, {"t": "2026-03-02T00:00:00.000Z"})
 

@@ -402,6 +402,8 @@ class PredicateAnalyzer:
                 return self._any(map(analyze, items)) if self._steps <= _STEPS_MAX else self._unknown()
             case Binary("||", of, Array(())) | Ternary(of, None, Array(())) | Call("NOT_NULL", (of, Array(()))):
                 return self._exists(of, analyze)
+            case Call("TO_TIME", (times,)):
+                return self._exists(times, lambda one: analyze(call("TO_TIME", one)))
             case Call("WORDS", (of, Literal(analyzer))) if analyzer == IDENTITY:  # the value itself, unless an array
                 arrays = [] if self._field(of) in (KEY, ID) else self._relate(of, ">=", Array(()))
                 return self._lossy(self._any([analyze(of), arrays]))
