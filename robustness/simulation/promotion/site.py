@@ -79,8 +79,10 @@ class Site(World):
         await super().open()
         self.recovery = ConstraintRecovery(self.gateway, DiskMetadataCache(self.state), self.changes.remove_dropped)
         upkeep = self.recovery.run_once, self.changes.finish_drops, self.gateway.transaction_recovery.expire_once
-        self._loops = [one for one in self._loops if one not in upkeep]
-        self._loops += [partial(_repeat, step) for step in (*upkeep, partial(self.db.versions.restore, self.catalog))]
+        self._loops.remove(self.changes.finish_drops)
+        self._loops.extend(
+            [partial(_repeat, step) for step in (*upkeep, partial(self.db.versions.restore, self.catalog))]
+        )
 
     async def promote(self) -> None:
         """Lose the node, and start its standby as `themis-server recover promote` does."""
