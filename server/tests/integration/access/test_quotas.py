@@ -419,7 +419,10 @@ def test_an_import_counts_once_and_stops_when_the_namespace_is_full(
     node: Node, root: Caller, lab: Callable[..., Any]
 ) -> None:
     with ThemisClient(node.endpoint, "lab", token=root.token) as db:
-        for limits, state in (({"stored_bytes": 10}, "failed"), ({"requests_per_s": 1}, "done")):
+        for limits, state in (
+            ({"stored_bytes": 10}, "failed"),
+            ({"requests_per_s": 1, "remove": ["stored_bytes"]}, "done"),
+        ):
             lab(**limits)
             status = ended(db, db.start_import(sent(db, b"a,b\n1,2\n3,4\n"), "rows", namespace="lab"))
             assert status.state == state
@@ -500,7 +503,7 @@ def test_the_sdk_retries_a_rate_refusal_but_not_a_full_namespace(
         lab(requests_per_s=1)
         for key in ("a", "b"):
             db.put("document", "docs", key, {})
-        lab(stored_bytes=1)
+        lab(stored_bytes=1, remove=["requests_per_s"])
         with pytest.raises(DiskFull) as raised:
             db.put("document", "docs", "c", {})
         assert (raised.value.code, raised.value.attempts, raised.value.outcome_unknown) == ("quota_exceeded", 1, False)
