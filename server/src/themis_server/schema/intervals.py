@@ -7,8 +7,11 @@ from collections.abc import Iterator
 from decimal import Context, Decimal, localcontext
 from typing import Final
 
-ALL_INTERVALS: Final = ("-P9999999999D", "P9999999999D")
-"""The bounds by which a filter tests whether an attribute of any type is an interval."""
+ALL_INTERVALS: Final = ("-99999999999 days", "99999999999 days")
+"""The bounds by which a filter tests whether an attribute of any type is an interval.
+
+Not in ISO 8601, since comparing such a duration with a number is an error.
+"""
 
 _DAY_S: Final = 86_400
 _MONTH_S: Final = 30 * _DAY_S

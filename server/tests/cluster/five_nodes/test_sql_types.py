@@ -143,7 +143,7 @@ def test_the_type_follows_a_value_through_a_query(db):
             one.document["n"] for one in rows.changes(since="start", follow=False, filter=where) if one.type == "put"
         ] == [2]
     db.collection("plain").put("b", {"took": 5})
-    assert db.collection("plain").count({"took": {"$lt": "PT1H"}}) == 0
+    assert [db.collection("plain").count({"took": {"$lt": text}}) for text in ("PT1H", "1 day", "09:00")] == [0] * 3
     assert db.collection("indexed").delete_where({"day": {"$gte": TIMES[2]}, "took": {"$lt": "PT2H"}}) == 2
 
 
