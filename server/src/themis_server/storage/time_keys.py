@@ -30,8 +30,8 @@ _DAYS: Final = range(-719_528 * _DAY_MS, 2_932_897 * _DAY_MS, _DAY_MS)
 
 def has_time(value: Any) -> bool:
     """Whether a value is a time, or has one at any depth."""
-    if value.__class__ is list or value.__class__ is dict:
-        return any(map(has_time, value if value.__class__ is list else value.values()))
+    if isinstance(value, list | dict):
+        return any(map(has_time, value if isinstance(value, list) else value.values()))
     return is_time(value)
 
 

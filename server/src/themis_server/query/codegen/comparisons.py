@@ -7,8 +7,9 @@ from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from themis_server.query.expressions.operators import ValueSet
+from themis_server.query.functions.dates import to_time
 from themis_server.query.planner.steps import Parameter
-from themis_server.query.tree import MIRRORED, Array, Binary, Literal, Node, Quantified
+from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Node, Quantified
 from themis_server.query.values.arrays import PLAIN
 from themis_server.storage.time_keys import is_time, time_key
 
@@ -56,14 +57,29 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
             return _in_literals(write, operator, left, literals)
     if operator in ("IN", "NOT IN"):
         return _call(operator, write.value(left), _array(write, right))
-    if operator in MIRRORED:
-        (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
-        # Not `and`: short-circuiting would skip the second assignment.
-        is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
-        keys = f"time_key({again}) {operator} time_key({other_again})"
-        plain = f"{keys} if {again}.__class__ is str else {again} {operator} {other_again}"
-        return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
-    return _call(operator, write.value(left), write.value(right))
+    if operator not in MIRRORED:
+        return _call(operator, write.value(left), write.value(right))
+    match left, right:
+        case Call("TO_TIME", (one,)), Call("TO_TIME", (other,)):
+            return _as_times(write, operator, one, other)
+    return _comparison(write, operator, write.value(left), write.value(right))
+
+
+def _comparison(write: ExpressionWriter, operator: str, left: str, right: str) -> str:
+    (one, again), (other, other_again) = _named(write, left), _named(write, right)
+    # Not `and`: short-circuiting would skip the second assignment.
+    is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
+    keys = f"time_key({again}) {operator} time_key({other_again})"
+    plain = f"{keys} if {again}.__class__ is str else {again} {operator} {other_again}"
+    return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
+
+
+def _as_times(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
+    """Two integers are in the order of their times, and need no conversion."""
+    (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
+    times = [f"{write.constant(to_time)}(run, {name})" for name in (again, other_again)]
+    are_integers = f"({one}.__class__ is int) & ({other}.__class__ is int)"
+    return f"({again} {operator} {other_again} if {are_integers} else {_comparison(write, operator, *times)})"
 
 
 def _call(operator: str, left: str, right: str) -> str:
