@@ -114,7 +114,7 @@ def _points(tags: dict[str, str], found: SeriesFound) -> Iterator[dict[str, Any]
     fields = [(FIELD + name, values) for name, values in found.values.items()]
     for at, time in enumerate(found.time):
         present = {name: _INFINITIES.get(values[at], values[at]) for name, values in fields if values[at] is not None}
-        yield {TIME: f"{from_nanoseconds(time)}Z", **tag_columns, **present}
+        yield {TIME: f"{from_nanoseconds(int(time))}Z", **tag_columns, **present}
 
 
 def _ranges(
