@@ -64,6 +64,28 @@ def test_parameters_and_defaults_keep_their_digits(db: ThemisClient) -> None:
     assert db.query(total) == [str(5 * Decimal(AMOUNT))]
 
 
+def test_constraints_use_all_digits(db: ThemisClient) -> None:
+    tiny = Decimal("1e-18")
+    _table(db, "owners", {}, primary_key=["id"]).put_many([{"id": 1}, {"id": 2**53 + 1}])
+    shape = {"properties": {"share": {"maximum": 1}, "rate": {"minimum": 1 + 2 * tiny}, "cents": {"multipleOf": 0.01}}}
+    checks = {"balanced": "NEW.parts == null || SUM(NEW.parts) == 0.3", "low": "NEW.low <= 1"}
+    keys = [ForeignKeyDefinition(fields=["owner"], references="owners")]
+    funds = _table(db, "funds", shape, checks=checks, foreign_keys=keys)
+
+    valid = {"share": 1 - tiny, "rate": 1 + 2 * tiny, "cents": Decimal("12345678901234567.89"), "parts": [0.1, 0.2]}
+    funds.put("a", valid | {"owner": Decimal(f"{2**53 + 1}.0")})
+    wrong = {"share": 1 + tiny, "rate": 1 + tiny, "cents": 1 + tiny, "parts": [Decimal("0.3"), tiny], "low": 1 + tiny}
+    for name, value in wrong.items():
+        with pytest.raises(SchemaViolation):
+            funds.put("b", {name: value})
+        with pytest.raises(SchemaViolation):
+            funds.patch("a", {name: value})
+    with pytest.raises(ForeignKeyViolation):
+        funds.put("b", {"owner": 1 + tiny})
+    with pytest.raises(ForeignKeyViolation):
+        db.collection("owners").delete(2**53 + 1)
+
+
 @pytest.mark.parametrize("way", ["patch", "constrained", "transaction"])
 def test_a_patch_stores_the_nulls_that_the_schema_needs(db: ThemisClient, way: str) -> None:
     people = _table(db, way, _PERSON)

@@ -10,8 +10,11 @@ from tempfile import TemporaryDirectory, mkdtemp
 from types import SimpleNamespace
 from typing import ClassVar
 
+import pytest
+
 from server.tests.unit.backup.transfer import EVERYTHING, back_up
 from server.tests.unit.downsampling_rules import DAY_MS, append, declare, run_services, stored
+from server.tests.unit.gateway.index_steps import GlobalSteps, UniqueSteps
 from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.gateway.transactions import test_global_indexes, test_unique
 from server.tests.unit.sorted_runs import INDEX_LOADS
@@ -34,6 +37,8 @@ from themis_server.metadata.rebalance import job as rebalances
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager
 from themis_server.metadata.topology.model import shard_id
+from themis_server.shard.background.index_build import IndexBuilder
+from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.storage.placement import slot_of
 
 USERS = {f"u{n}": {"v": n} for n in range(16)}
@@ -126,6 +131,34 @@ class GlobalIndex(LocalIndex):
 
 class LoadedIndex(UniqueIndex):
     thresholds: ClassVar = INDEX_LOADS
+
+
+class IndexUpgrade(Scenario):
+    """It has claims and copies, so that every part of an index is replaced."""
+
+    kind, can_cancel = "index_build", False
+    thresholds: ClassVar = UniqueIndex.thresholds
+
+    async def begin(self, world):
+        await super().begin(world)
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(world.catalog, "creates_legacy_indexes", lambda: True)
+            await test_global_indexes.declare(world, "v", name="u", unique=True, sparse=True)
+        local, claims, copies = (
+            IndexBuilder(world.replicas, world.catalog, StepSizes()),
+            UniqueSteps(world),
+            GlobalSteps(world),
+        )
+        while [group async for group in local.steps()] or await claims.run_once() or await copies.run_once():
+            pass
+
+    async def check(self, world, *, is_done):
+        await super().check(world, is_done=is_done)
+        users = await world.db.collection("users")
+        (index,) = indexes.record_of(world.catalog, users.id).maintained
+        assert (index.name, index.is_legacy, index.predecessor, len(index.routes)) == ("u", False, 1, 2)
+        assert await world.scanner.index_progress(world.handle(users)) == {2: 1}
+        assert len(await test_unique.check(world)) == await test_global_indexes.check(world, users, index) == len(USERS)
 
 
 class SchemaValidation(Scenario):
@@ -304,6 +337,7 @@ SCENARIOS = [
     UniqueIndex,
     GlobalIndex,
     LoadedIndex,
+    IndexUpgrade,
     SchemaValidation,
     ReferenceValidation,
     Cascade,

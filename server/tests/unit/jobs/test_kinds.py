@@ -7,14 +7,22 @@ import pytest
 from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.inprocess import refused
 from server.tests.unit.jobs.local_scenarios import SearchIndex
-from server.tests.unit.jobs.scenarios import Cascade, Conversion, LocalIndex, Rebalance, SchemaValidation, UniqueIndex
+from server.tests.unit.jobs.scenarios import (
+    Cascade,
+    Conversion,
+    IndexUpgrade,
+    LocalIndex,
+    Rebalance,
+    SchemaValidation,
+    UniqueIndex,
+)
 from server.tests.unit.jobs.test_contract import finish, steer
 from server.tests.unit.jobs.world import simulate
 from server.tests.unit.maintenance.test_constraint_recovery import marked, started
 from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.metadata.ddl import indexes
+from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.metadata.rebalance import job as rebalances
 from themis_server.statemachine.command import WriteOp
 
@@ -54,6 +62,34 @@ def test_a_duplicate_fails_the_job_of_a_unique_index():
         assert "twin" in world.job.error
 
     simulate(UniqueIndex(), run)
+
+
+@pytest.mark.parametrize("change", ["drop", "truncate", "recovery"])
+def test_a_successor_goes_with_its_legacy_index(change):
+    async def run(world):
+        await world.until(lambda: world.catalog.collection("app", "users").successor)
+        await steer(world, "pause")
+        await asyncio.sleep(3)
+        users = world.catalog.collection("app", "users")
+        (legacy,), hidden_ids = indexes.indexes_of(world.catalog, users), users.hidden_ids
+        assert (legacy.is_legacy, len(hidden_ids), users.declared_indexes) == (True, 4, (legacy.index,))
+
+        if change == "drop":
+            await indexes.drop(world.catalog, users, "u", NO_EXTRAS)
+        elif change == "truncate":
+            await collection_changes.truncate(world.catalog, users, lambda _: NO_EXTRAS)
+        else:
+            await indexes.rebuild(world.catalog, users, legacy, "plan", lambda _: NO_EXTRAS)
+
+        assert set(hidden_ids).isdisjoint(world.catalog.collection("app", "users").hidden_ids)
+        if change == "recovery":
+            await steer(world, "resume")
+        await world.settle()
+        world.scenario.check_storage(world)
+        users = world.catalog.collection("app", "users")
+        assert [index.is_legacy for index in users.indexes] == ([] if change == "drop" else [False])
+
+    simulate(IndexUpgrade(), run)
 
 
 def test_a_cancellation_drops_no_index_that_is_ready():
