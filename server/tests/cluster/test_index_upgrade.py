@@ -106,7 +106,12 @@ def test_queries_are_exact_before_during_and_after_the_upgrade(tmp_path: Path, n
             cluster.stop(node)
             cluster.install(node)
             cluster.start(node)
-        cluster.whole()
+            cluster.whole()
+            with themis.connect(node.endpoint, timeout=120) as upgraded:  # older replicas must get the same entries
+                upgraded.collection("wallets").create_index(["serial", "rate"], name="mixed")
+                upgraded.collection("wallets").delete_many([f"m{n}" for n in range(10)])
+                upgraded.collection("wallets").put_many({f"m{n}": {"amount": -1 - n * _TINY} for n in range(20)})
+            until(lambda: cluster.admin("verify-shards", "--checksums").returncode == 0, "equal replicas", 60)
         with _writer(db):
             _check(db, model)
             earlier = db.admin.list_jobs()
@@ -116,12 +121,14 @@ def test_queries_are_exact_before_during_and_after_the_upgrade(tmp_path: Path, n
                 _check(db, model, may_scan=True)  # a query may have planned with the index that is just replaced
                 assert {index.state for index in db.admin.list_indexes("wallets")} == {"ready"}
                 jobs = [job for job in db.admin.list_jobs() if job.kind == "index_build" and job not in earlier]
-                return sum(job.state != "running" for job in jobs) == len(_INDEXES) + 2
+                return sum(job.state != "running" for job in jobs) == len(_INDEXES) + 3
 
             until(is_upgraded, "the upgrade of the indexes", 300)
 
         _check(db, model, is_upgraded=True)
-        assert sorted(index.name for index in db.admin.list_indexes("wallets")) == sorted([*_INDEXES, "fk_bank"])
+        assert sorted(index.name for index in db.admin.list_indexes("wallets")) == sorted(
+            [*_INDEXES, "fk_bank", "mixed"]
+        )
         assert all(db.admin.verify_index("wallets", name).sound for name in _INDEXES)
         wallets.put("beside", {"serial": 7 + 2 * _TINY})
         with pytest.raises(themis.ForeignKeyViolation):

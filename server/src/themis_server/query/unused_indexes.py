@@ -9,6 +9,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.query.cost.plan_estimates import ScanEstimate
+from themis_server.query.indexing.legacy import is_outdated
 from themis_server.query.optimizer.constraints import scan_conditions
 from themis_server.query.optimizer.index_fields import field_of, fields_in, usable_indexes
 from themis_server.query.optimizer.index_ranges import range_of
@@ -76,6 +77,8 @@ class IndexDiagnosis:
             if self._scan.key is None and self._scan.index_range is None:
                 return f"needs a distance or shape predicate on {', '.join(index.fields)}"
             return "is a geo index, which gives way to a key or another index"
+        if is_outdated(index):
+            return "has the results of release 0.7, and is rebuilt once the upgrade is finalized"
         within = self._chosen if index in used_indexes(self._scan) else range_of(index, self._scan, self._conditions)
         if index not in (*usable_indexes(self._scan), *used_indexes(self._scan)):
             return f"is partial, and the filters do not imply {index.where}"

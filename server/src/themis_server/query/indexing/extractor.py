@@ -97,7 +97,7 @@ class EntryExtractor:
         return [[value for value in values if value is not None] for values in found] if self._sparse else found
 
     def _geo_entries(self, document: dict[str, Any]) -> set[bytes]:
-        found = [value_at(document, field.names) for field in self._fields]
+        found = exact_json.rounded([value_at(document, field.names) for field in self._fields])
         if self._sparse and any(value is None for value in found):
             return set()
         return cells.entries_of(found[0] if len(found) == 1 else found[::-1], legacy=self._legacy_geo)

@@ -84,8 +84,9 @@ def test_vector_function_leaves_the_digits_of_other_uses(function, other):
     [("UNSET(d, 'v')", []), ("d.n", []), ("d.price", ["19.90"]), ("d.v", ["0.50", "1.250"])],
 )
 def test_digits_are_decoded_only_where_needed(monkeypatch, value, decoded):
-    store, seen, initialize = items(), [], ExactFloat.__init__
-    monkeypatch.setattr(ExactFloat, "__init__", lambda self, text: seen.append(text) or initialize(self, text))
+    store, seen, slot = items(), [], ExactFloat.text
+    spy = property(slot.__get__, lambda self, text: seen.append(text) or slot.__set__(self, text))
+    monkeypatch.setattr(ExactFloat, "text", spy)
 
     output = run_query(f"FOR d IN items FILTER d._key == 'k0' && L2_DISTANCE(d.v, [1, 2]) < 9 RETURN {value}", store)
 
