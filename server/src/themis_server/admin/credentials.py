@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.users import Users, failed_login, over_limit, wrong_password
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.access import AccessEvent
@@ -64,6 +64,7 @@ class Credentials:
         self._users = users
         self._hasher = hasher
         self._now_ms = clock.unix_ms
+        self._retention_clock = RetentionClock(clock)
         self._issuing = asyncio.Lock()
 
     async def log_in(self, name: str, password: str, address: str, new_password: str | None = None) -> Issued:
@@ -135,7 +136,7 @@ class Credentials:
 
     def _expired_surplus(self, name: str) -> list[Delete]:
         """Return deletes for a user's expired tokens beyond the limit, or short-lived ones would fill the metadata."""
-        now_ms = self._now_ms()
+        now_ms = self._retention_clock.unix_ms()
         expired = sorted(
             (token.expires_ms, token_id)
             for token_id, token in self._records.tokens.items()
@@ -189,7 +190,7 @@ class Credentials:
 
     async def delete_ended(self) -> None:
         """Delete the records of tokens that have long expired, or ended with their user or password."""
-        records, kept_ms = self._records, self._now_ms() - _KEPT_MS
+        records, kept_ms = self._records, self._retention_clock.unix_ms() - _KEPT_MS
         ended = [
             Delete(TOKENS + token_id)
             for token_id, token in records.tokens.items()

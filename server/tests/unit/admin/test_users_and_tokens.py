@@ -94,6 +94,11 @@ async def test_ended_tokens_are_swept(cluster: Cluster) -> None:
     kept = await credentials.create(SYSTEM, "root", 10**6, UNSCOPED, "")
     await cluster.users.remove(SYSTEM, "ann")
     await cluster.user("ann")
+    now_ms = cluster.node.clock.unix_ms()
+    cluster.node.clock.set_unix_ms(now_ms + 3650 * 86_400_000)
+    await credentials.delete_ended()
+    assert [token.user for token in tokens.values()] == ["root", "root"], "a wrong clock has deleted them"
+    cluster.node.clock.set_unix_ms(now_ms)
     cluster.node.clock.advance(86_400 + 60)
     await credentials.delete_ended()
     assert list(tokens) == [kept.token_id]
