@@ -114,8 +114,8 @@ class RequestParser:
     async def parse(self, namespace: str, raw: bytes, principal: Principal) -> Request:
         """Return a request."""
         body = decode_body(_body, raw, strict=self._strict_json)
-        for name in "collections", "graphs", "drop_graphs":
-            check_at_most(getattr(body, name), f"/{name}", _LISTED_MAX)
+        for member in "collections", "graphs", "drop_graphs":
+            check_at_most(getattr(body, member), f"/{member}", _LISTED_MAX)
         require_few_collections(sum([not one.drop for one in body.collections]))
         _require_distinct([one.name for one in body.collections], "/collections")
         omissions, collections, graphs = Omissions(is_lenient=body.lenient), [], []
@@ -205,9 +205,10 @@ class RequestParser:
         )
 
     async def _try_schema(self, namespace: str, raw: bytes) -> SchemaRecord | None:
+        parsed = None
         with Omissions(is_lenient=True).optional("", "", "schema", ""):
-            return await self._schemas.parse(namespace, raw)
-        return None
+            parsed = await self._schemas.parse(namespace, raw)
+        return parsed
 
 
 def _parts_of(parts: _SchemaParts, member: str) -> Iterator[_Part]:
