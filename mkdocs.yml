@@ -215,7 +215,8 @@ nav:
       - Index builds: internals/index-builds.md
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
-      - Large cascades: internals/cascades.md
+      - Large transactions: internals/large-transactions.md
+      - Cascades in batches: internals/cascades.md
       - Jobs: internals/jobs.md
       - Schema changes: internals/schema-changes.md
       - Conversion: internals/conversion.md
@@ -303,5 +304,6 @@ nav:
       - 0066 A standby site is part of the cluster: adr/0066-a-standby-is-part-of-the-cluster.md
       - 0067 Libraries do the plumbing: adr/0067-libraries-for-plumbing.md
       - 0071 Every number is a decimal: adr/0071-numbers-are-decimals.md
+      - 0072 A large statement is one transaction: adr/0072-a-large-statement-is-one-transaction.md
       - 0075 Times are strings that compare by a key: adr/0075-times-are-strings-with-a-key.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

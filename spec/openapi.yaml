@@ -671,7 +671,7 @@ paths:
       summary: Update a document, or update or delete those that match a filter.
       description: |
         `update` is atomic, and its only row is the new document. The only row of `update_where` and `delete_where` is the
-        number of documents; like a query, they are atomic up to 10,000 documents and 8 MiB, and write in parts beyond that.
+        number of documents; like a query, each is one transaction of up to 1,000,000 documents and 512 MiB.
         With an `Idempotency-Key`, a retry returns the first result.
       x-themis-routing: any
       x-themis-idempotent: false
@@ -3453,8 +3453,8 @@ paths:
       description: |
         Returns the first rows, and a cursor if there are more. Rows are computed lazily, so the first arrive at once; with
         `options.full_count` or writes, the whole query runs first. Collections of any model are resolved in `namespace`. A
-        query writes up to 10,000 documents and 8 MiB as one transaction. Beyond that it fails if `options.atomic` is set, and
-        otherwise writes in parts; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
+        query is one transaction of up to 1,000,000 documents and 512 MiB, and a larger one is refused. With `options.in_batches`
+        it has no limit; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
         and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
         receives a retry; the key is bound to the namespace, text and parameters, but not the options.
         The path `/api/query/aql` is an alias.
@@ -7549,6 +7549,7 @@ components:
         upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
         model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
         array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
+        in_batches: {type: boolean, description: 'For `update_where` and `delete_where`, as the option of a query. Default: false.'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.
@@ -7799,7 +7800,7 @@ components:
           items: {$ref: '#/components/schemas/Referrer'}
         pending_deletes:
           type: array
-          description: Its documents that are being deleted in parts because of their cascades; missing if there are none.
+          description: Its documents that are being deleted in batches because of their cascades; missing if there are none.
           items: {$ref: '#/components/schemas/PendingDelete'}
     CollectionOptions:
       type: object
@@ -9181,7 +9182,8 @@ components:
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is used only while its inputs are unchanged. Default: true.'}
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
         optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
-        atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. One that is too large then fails with nothing written, instead of writing in parts. Default: false.'}
+        atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
     QueryOptimizer:
       type: object
       description: The optimizer settings. No rule ever changes a result.
@@ -9244,7 +9246,7 @@ components:
         execution_time_s: {type: number, description: Its execution time in seconds., minimum: 0}
         memory_bytes_max: {description: 'Its peak memory in bytes, beyond that of an idle worker.', $ref: '#/components/schemas/Count'}
         from_cache: {type: boolean, description: Whether the rows came from the result cache.}
-        writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in parts, not as one transaction. The first warning says why.'}
+        writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in batches, as `in_batches` allows, and not as one transaction.'}
         spilled_bytes: {description: 'The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory.', $ref: '#/components/schemas/Count'}
         routing: {description: What it has contacted so far., $ref: '#/components/schemas/QueryRouting'}
     QueryRouting:
@@ -9406,6 +9408,7 @@ components:
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
     DetachedQuery:
       type: object
       description: The status of a detached query.

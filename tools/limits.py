@@ -95,7 +95,11 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("string that a function builds", "query.values.strings:CHARACTERS_MAX", "characters"),
         Limit("regular expression", "query.values.icu:SIZE_MAX", "characters"),
         Limit(
-            "writes in parts before a whole query is evaluated again",
+            "writes of a statement without `in_batches`, cascades included", "query.store:LARGE_WRITES_MAX", "documents"
+        ),
+        Limit("size of those writes", "query.store:LARGE_BYTES_MAX", "bytes"),
+        Limit(
+            "writes in batches before a whole query is evaluated again",
             "query.writes.write_log:LOG_BYTES_MAX",
             "bytes",
         ),

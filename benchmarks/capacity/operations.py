@@ -21,6 +21,7 @@ from tools.waiting import wait_for
 _TIMEOUT_S: Final = 4 * 3600
 _REQUEST_TIMEOUT_S: Final = 120
 _DELETES_PER_BATCH: Final = 1000
+_ATOMIC_MAX: Final = 1_000_000
 _POLL_S: Final = 0.2
 _FREED_TIMEOUT_S: Final = 300
 _EMPTY_NODE_BYTES: Final = 4 << 20
@@ -109,7 +110,8 @@ class CapacityOperations:
     def remove(self) -> int:
         """Remove one kind by one statement, under the default time limit."""
         with self.client() as db:
-            db.query(mails.REMOVE)
+            matches = self._bytes // mails.DOCUMENT_BYTES // mails.KINDS
+            db.query(mails.REMOVE, **({"in_batches": True} if matches >= _ATOMIC_MAX else {}))
         self._kinds.remove(mails.REMOVED_KIND)
         return self._bytes // mails.KINDS
 

@@ -62,7 +62,9 @@ class Node:
 
     def rows(self, query: LargeQuery) -> Iterator[Any]:
         """Yield all rows; raises `ServerError`."""
-        options = {"cache": False} | ({} if query is large.UPDATE else {"max_runtime_ms": _WAIT_S * 1000})
+        options = {"cache": False} | (
+            {"in_batches": True} if query is large.UPDATE else {"max_runtime_ms": _WAIT_S * 1000}
+        )
         body = {"namespace": NAMESPACE, "query": query.aql, "batch_size": _BATCH_ROWS, "options": options}
         with contextlib.closing(http.client.HTTPConnection(servers.HOST, self._port, timeout=_WAIT_S)) as connection:
             answer = _post(connection, "/query/aql", body)

@@ -1,4 +1,4 @@
-"""A REMOVE that exceeds one transaction stays within its Python calls per document."""
+"""A REMOVE that needs a large transaction stays within its Python calls per document."""
 
 import pytest
 
@@ -10,7 +10,6 @@ from benchmarks.bulk.operations import CALLS_MAX, Dataset, measure
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 def test_a_large_removal_is_within_its_calls_per_document():
-    with pytest.warns(Warning, match="wrote in parts"):
-        costs = dict(measure(Build(), CallMeter, Dataset(110_000), ["remove"]))
+    costs = dict(measure(Build(), CallMeter, Dataset(110_000), ["remove"]))
 
     assert costs["remove"].net <= CALLS_MAX["remove"]

@@ -179,6 +179,7 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
 """Those that a run without the families of queries finds."""
 PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "unstaged-writes": {"themis_server.query.parts.executor:StagedPolicy.is_needed": False},
+    "forgotten-parents": {"themis_server.gateway.transactions.large.references:DeferredReferences.record": None},
     "unordered-parts": {"themis_server.query.parts.dependencies:Dependencies._order": None},
 }
 """Those that only a run with low thresholds finds."""

@@ -1,4 +1,4 @@
-"""The allowed outcomes of a write that exceeds one transaction: refusals and partial results."""
+"""The allowed outcomes of a write that exceeds a small transaction. Only one in batches has partial results."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ class OversizedWrite:
     def __init__(self, database: Database, write: Write, prediction: Prediction) -> None:
         self._database = database
         self._write = write
+        self.in_batches = write.request.path == AQL and "options" in write.request.body
         self._final = Draft(database).with_cascades({key: new for row in write.source_rows for key, new in row.items()})
         self._final |= prediction.edits or Draft(database).with_cascades(write.transactions[0])
         self.ids = list(self._final)
@@ -30,9 +31,9 @@ class OversizedWrite:
 
     @property
     def may_be_refused(self) -> bool:
-        """False for a plain delete, and a statement whose rows succeed one by one with no cascades to tie them."""
+        """False for a plain delete, an atomic statement, and one whose rows succeed one by one without cascades."""
         draft, rows = Draft(self._database), self._write.source_rows
-        if self._write.request.method == "DELETE":
+        if self._write.request.method == "DELETE" or (self._write.request.path == AQL and not self.in_batches):
             return False
         if self._write.request.path != AQL or any(len(row) > self._database.writes_max for row in rows):
             return True
@@ -42,6 +43,11 @@ class OversizedWrite:
         """Say what is wrong with the documents after an error; `problem` is None if the outcome is unknown."""
         draft, rows = Draft(self._database), self._write.source_rows
         changed = {one for one in found if identity(found[one]) != identity(draft.get(one))}
+        if not self.in_batches:
+            is_complete = problem is None and all(identity(found[one]) == identity(self._final[one]) for one in found)
+            if changed and not is_complete:
+                return f"the write is atomic, but has changed {sorted(changed)} and failed or left the rest"
+            return None if problem is None else self._wrong_report(problem, {})
         done = {
             one: new
             for row in rows

@@ -28,7 +28,7 @@ KINDS: Final[tuple[Kind, ...]] = get_args(Kind)
 _INITIAL: Final[State] = {LIVE: {"k0": 0, "k1": 10, "k2": 20}, "rebuilt": {"k0": 100, "k5": 150}, "archive": {}}
 _POLL_S: Final = 0.05
 _PARTS_ROWS: Final = 500
-"""By how much a large statement exceeds one transaction."""
+"""By how much a large statement exceeds a small transaction."""
 _SLOW_RUNTIME_MS: Final = 30_000
 
 
@@ -51,12 +51,14 @@ class Race:
         self._statement: Statement = random.choice(model.SLOW_STATEMENTS)
         if is_large:
             self._statement = model.large_insert(session.database.writes_max + _PARTS_ROWS)
+        self._in_batches = is_large and random.random() < 0.5
         self._numbers: list[int] = []
 
     def run(self) -> None:
         """Run the race and judge it."""
         position, is_over, node = self._prepare(), threading.Event(), self._session.node
-        request = self._query(self._statement.text, {} if self._is_large else {"max_runtime_ms": _SLOW_RUNTIME_MS})
+        options = {"in_batches": self._in_batches} if self._is_large else {"max_runtime_ms": _SLOW_RUNTIME_MS}
+        request = self._query(self._statement.text, options)
         with tempfile.TemporaryDirectory() as backups, ThreadPoolExecutor() as pool:
             self._draw(node)
             if self._kind == "restore":
@@ -107,7 +109,7 @@ class Race:
         def has_written() -> bool:
             return running.done() or self._call("GET", f"/collections/{LIVE}/count")["count"] > len(_INITIAL[LIVE])
 
-        if self._is_large:
+        if self._in_batches:
             wait_for(has_written, "the first part of a statement", WAIT_MAX_S, _POLL_S / 5)
         else:
             time.sleep(self._random.uniform(0, 0.4))
@@ -174,9 +176,9 @@ class Race:
             is_allowed = (response.body["results"], found) in allowed
         elif (written := problem.get("writes_executed")) and self._kind == "conversion":
             is_prefix = _INITIAL[LIVE].items() <= found[LIVE].items() <= allowed[0][1][LIVE].items()
-            is_allowed = self._is_large and is_prefix and len(found[LIVE]) == len(_INITIAL[LIVE]) + written
+            is_allowed = self._in_batches and is_prefix and len(found[LIVE]) == len(_INITIAL[LIVE]) + written
         elif written:  # Its parts went with the collection, and no further one may reach the successor.
-            is_allowed = self._is_large and found == model.after(_INITIAL, changes)
+            is_allowed = self._in_batches and found == model.after(_INITIAL, changes)
         else:
             is_missing = response.code == "collection_not_found" or problem.get("error_num") == NO_SUCH_COLLECTION
             is_allowed = is_missing and (None, found) in allowed

@@ -49,7 +49,7 @@ class Length(NamedTuple):
     large_every: int = 1
     small_families: Mapping[str, Family] = SMALL_FAMILIES
     races: Sequence[bool] = ()
-    """For each race of a kind, whether its statement writes in parts."""
+    """For each race of a kind, whether its statement is large."""
     script_rounds: int = 0
 
 

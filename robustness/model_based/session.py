@@ -196,7 +196,7 @@ class Session:
     def _finish_oversized(
         self, write: Write, prediction: Prediction, oversized: OversizedWrite, response: Response, *, had_fault: bool
     ) -> None:
-        """A statement has the result of one transaction, or its error tells which of its source rows are written."""
+        """A statement has the result of one transaction; in batches, an error tells which source rows are written."""
         if response.is_transient and IDEMPOTENCY_KEY in write.request.headers:
             response = self.retry(write.request, final="outcome_unknown")
         if response.is_transient or response.status >= HTTPStatus.BAD_REQUEST:
@@ -211,9 +211,10 @@ class Session:
             if is_refused or response.is_transient or (had_fault and response.code == "query_failed"):
                 return
         else:
-            self.counts["statements in parts"] += bool(
-                response.body.get("extra", {}).get("stats", {}).get("writes_in_parts")
-            )
+            in_parts = response.body.get("extra", {}).get("stats", {}).get("writes_in_parts")
+            if in_parts and not oversized.in_batches:
+                raise Mismatch("it wrote in parts unasked", write.request, response.body, None)
+            self.counts["statements in parts" if in_parts else "large transactions"] += 1
         self._finish(write, prediction, response, "large ")
 
     def _deletes_have_ended(self) -> bool:

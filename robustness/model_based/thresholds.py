@@ -9,11 +9,14 @@ from collections.abc import Mapping
 from typing import Final
 
 WRITES_MAX: Final = 8
-"""Of a transaction, cascades included. A larger statement writes in parts."""
+"""Of a small transaction, cascades included. A larger statement is a large one, or writes in batches."""
 
 _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "gateway.transactions.transaction": {"WRITES_MAX": WRITES_MAX, "_YIELD_EVERY": 2},
     "gateway.transactions.service": {"_CHUNK_ITEMS": 4},
+    "gateway.transactions.large.key_list": {"BATCH_KEYS": 3},
+    "statemachine.staged_rows": {"PIECE_ROWS": 2},
+    "query.writes.large": {"PIECE_WRITES": 3},
     "gateway.pacer": {"SLICE": 3},
     "gateway.transactions.foreign_keys.children": {
         "_SPANS_MAX": 3,

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 from typing import Any, Final, NamedTuple
 
+from robustness.model_based import thresholds
 from robustness.model_based.builder import AQL, Builder
 from robustness.model_based.client import IDEMPOTENCY_KEY, Request, entity_path
 from robustness.model_based.data import Collection, is_uuid
@@ -135,6 +136,9 @@ class Writes:
         an unknown outcome was.
         """
         write, database = replace(self.kinds()[kind](), kind=kind), self._build.database
+        request = write.request
+        if request.path == AQL and database.writes_max == thresholds.WRITES_MAX and self._random.random() < 0.5:
+            write = replace(write, request=request._replace(body=request.body | {"options": {"in_batches": True}}))
         if self._random.random() < 0.6 and (write.is_atomic or self._name not in database.constrained):
             return write
         return self.with_key(write)

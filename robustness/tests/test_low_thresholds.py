@@ -29,7 +29,9 @@ from robustness.model_based.writes import Write
     ],
 )
 def test_nodes_agree_with_the_model_in_every_fallback(nodes: int, length: str) -> None:
-    assert re.search(r"statements in parts: \d\d", run(Options(1, nodes, length, low_thresholds=True)))
+    report = run(Options(1, nodes, length, low_thresholds=True))
+    assert re.search(r"statements in parts: [1-9]", report)
+    assert re.search(r"large transactions: [1-9]", report)
 
 
 @pytest.mark.slow
@@ -43,6 +45,29 @@ def test_a_fault_in_large_statements_is_found(fault: str) -> None:
 def test_every_threshold_is_a_constant_of_the_server() -> None:
     for module, constants in thresholds.CONSTANTS.items():
         assert constants.keys() <= vars(importlib.import_module(module)).keys(), module
+
+
+def _move(body: dict[str, Any]) -> Write:
+    rows: list[Any] = [{f"old/{key}": None, f"new/{key}": {}} for key in "ab"]
+    return Write(USERS, Request("POST", AQL, body), [], source_rows=rows)
+
+
+@pytest.mark.parametrize(
+    ("present", "is_known", "is_allowed"),
+    [
+        ("old/a old/b", True, True),
+        ("new/a new/b", False, True),
+        ("new/a new/b", True, False),
+        ("new/a old/b", False, False),
+    ],
+)
+def test_without_batches_a_failed_move_leaves_all_rows(present: str, is_known: bool, is_allowed: bool) -> None:
+    database, write = Database({}), _move({})
+    database.apply("old", {"a": {}, "b": {}})
+    oversized = OversizedWrite(database, write, write.predict(database))
+    found: dict[str, Any] = {one: {} if one in present.split() else None for one in oversized.ids}
+    problem = {"code": "unique_violation", "detail": ""} if is_known else None
+    assert (oversized.discrepancy(found, problem) is None, oversized.may_be_refused) == (is_allowed, False)
 
 
 @pytest.mark.parametrize(
@@ -61,7 +86,7 @@ def test_every_threshold_is_a_constant_of_the_server() -> None:
 def test_a_failed_move_leaves_whole_rows_and_says_how_many(present: str, problem: Any, discrepancy: str | None) -> None:
     database = Database({})
     database.apply("old", {"a": {}, "b": {}})
-    write = Write(USERS, Request("POST", AQL), [], source_rows=[{f"old/{key}": None, f"new/{key}": {}} for key in "ab"])
+    write = _move({"options": {"in_batches": True}})
     oversized = OversizedWrite(database, write, write.predict(database))
     found: dict[str, Any] = {one: {} if one in present.split() else None for one in oversized.ids}
     message = oversized.discrepancy(found, {"code": "unique_violation", "detail": "", **problem})

@@ -153,6 +153,7 @@ export {
 } from "./base/errors.js";
 export type { Consistency } from "./routing/consistency.js";
 export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./base/hooks.js";
+export type { BatchesOption } from "./operations/document_queries.js";
 export type { ArrayMatchingOption } from "./values/filters.js";
 export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./operations/points.js";
 export { type Change, ChangeFeed, type ChangeFeedOptions } from "./operations/changes.js";

@@ -210,7 +210,6 @@ def test_rows_that_are_skipped_leave_the_others_their_numbers(db: Database) -> N
 
 
 @pytest.mark.full
-@pytest.mark.filterwarnings("ignore:the query wrote in parts")
 @pytest.mark.parametrize(("path", "is_constrained"), [("inserts", False), ("upsert", True), ("put_many", True)])
 def test_a_large_load_takes_its_numbers_in_blocks(db: Database, path: str, is_constrained: bool) -> None:
     create(db, ["id"], is_constrained=is_constrained)

@@ -16,8 +16,8 @@ export const DOCUMENT_OPS = {
     handle.count(filter, options),
   update: (handle, { uuid, changes, if_match: ifMatch, upsert }, options) =>
     handle.update(uuid, { ...operators(changes), ...(ifMatch !== undefined && { ifMatch }), upsert }, options),
-  update_where: (handle, { filter, changes }, options) =>
-    handle.updateWhere(filter, operators(changes), options),
-  delete_where: (handle, { filter }, options) =>
-    handle.deleteWhere(filter, options),
+  update_where: (handle, { filter, changes, in_batches: inBatches }, options) =>
+    handle.updateWhere(filter, operators(changes), { ...options, inBatches }),
+  delete_where: (handle, { filter, in_batches: inBatches }, options) =>
+    handle.deleteWhere(filter, { ...options, inBatches }),
 };

@@ -68,6 +68,8 @@ cases:
   each:
   - {id: update, with: {op: update, args: {collection: users, uuid: bob, changes: {inc: {age: 1}}}, value: {$$subset: {age: 18}}, sum: 90}}
   - {id: update-where, with: {op: update_where, args: {collection: users, filter: {age: {$gt: 18}}, changes: {inc: {age: 1}}}, value: 2, sum: 91}}
+  - {id: update-in-batches, with: {op: update_where, args: {collection: users, filter: {age: {$gt: 18}}, changes: {inc: {age: 1}}, in_batches: true}, value: 2, sum: 91}}
+  - {id: delete-in-batches, with: {op: delete_where, args: {collection: users, filter: {age: 36}, in_batches: true}, value: 2, sum: 17}}
   - {id: delete-where, with: {op: delete_where, args: {collection: users, filter: {age: 36}}, value: 2, sum: 17}}
   faults: [{match: {operation: writeDocuments}, do: &lost {answer: {status: 504, text: Gateway Timeout}, carried_out: true}}]
   steps:

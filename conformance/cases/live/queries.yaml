@@ -117,17 +117,25 @@ cases:
     error: {type: Query, code: query_failed, error_num: 1569}
   - {query: FOR p IN people SORT p.age RETURN p.age, rows: [25, 31, 40]}
 
-- name: an-atomic-query-does-not-write-in-parts
-  about: A query that cannot be one transaction fails with the option atomic, and otherwise says that it wrote in parts.
+- name: a-large-query-is-atomic-unless-it-asks-for-batches
+  about: A query that fails after 10,000 documents has written nothing. With in_batches, it says what it has written.
   steps:
-  - query: "FOR i IN 1..10001 INSERT {i} INTO people"
-    options: {atomic: true}
-    error: {type: Query, code: query_limit, error_num: 32}
+  - query: "FOR i IN 1..10002 INSERT {_key: i < 10002 ? TO_STRING(i) : 'bob'} INTO people"
+    error: {type: Query, code: query_conflict, error_num: 1210}
   - {query: RETURN LENGTH(people), rows: [3]}
   - query: "UPDATE 'bob' WITH {} IN people RETURN LENGTH(MD5(NEW._rev))"
+    error: {type: Query, code: query_unsupported}
+  - query: "UPDATE 'bob' WITH {} IN people RETURN LENGTH(MD5(NEW._rev))"
+    options: {in_batches: true}
     rows: [32]
     stats: {writes_in_parts: true}
-    warnings: [{code: 9, message: {$$type: text}}]
+    warnings: []
+
+- name: a-write-fails-where-a-read-warns
+  about: A query that writes does not go on with null in place of an invalid value.
+  steps:
+  - {query: "FOR p IN people UPDATE p WITH {age: p.age / 0} IN people", error: {type: Query, code: query_failed, error_num: 1562}}
+  - {query: FOR p IN people SORT p.age RETURN p.age, rows: [25, 31, 40]}
 
 - name: what-a-query-wrote-an-entity-call-reads
   about: Queries and entity calls see the same documents, under the same names.

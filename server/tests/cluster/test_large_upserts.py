@@ -19,7 +19,7 @@ _UPSERT = (
         pytest.param(5, 56_000, 24_000, id="escalated", marks=pytest.mark.full),
     ],
 )
-@pytest.mark.filterwarnings("ignore:.*(wrote in parts|to insert no duplicate)")
+@pytest.mark.filterwarnings("ignore:.*to insert no duplicate")
 def test_the_last_parts_find_what_a_rival_has_inserted_during_a_move(tmp_path, nodes, rows, head_start):
     with (
         Cluster.formed(tmp_path, nodes=nodes, settings={"query.runtime_max_s": "600"}) as cluster,
@@ -29,7 +29,7 @@ def test_the_last_parts_find_what_a_rival_has_inserted_during_a_move(tmp_path, n
     ):
         db.put("document", "words", "other", {})
         db.create_index("words", ["book"], wait=True)
-        large = pool.submit(db.query, _UPSERT, first=1, last=rows)
+        large = pool.submit(db.query, _UPSERT, first=1, last=rows, in_batches=True)
         until(lambda: large.done() or rival.query("RETURN LENGTH(words)")[0] > head_start, "the first parts", 600)
 
         split = pool.submit(cluster.admin, "split-shard", "shard_001", "--mode=fast", "--wait")

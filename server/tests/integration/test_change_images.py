@@ -12,7 +12,7 @@ import pytest
 
 from server.tests.cluster.harness import Cluster, until
 from server.tests.encryption import files_with, need_extension
-from themis import PositionExpired, QueryWarning, ThemisClient, ThemisError
+from themis import PositionExpired, ThemisClient, ThemisError
 
 pytestmark = pytest.mark.slow
 
@@ -89,10 +89,10 @@ def test_an_image_has_the_revision_that_a_query_stores(db):
     assert images(db, since) == [(None, {"cart": db.query("FOR c IN carts RETURN c._rev")[0]})]
 
 
-def test_a_statement_that_writes_in_parts_is_recorded(db):
+@pytest.mark.parametrize("in_batches", [False, True])
+def test_a_large_statement_is_recorded(db, in_batches):
     since = now(db)
-    with pytest.warns(QueryWarning, match="in parts"):
-        db.query("FOR n IN 0..10000 INSERT {n} INTO orders")
+    db.query("FOR n IN 0..10000 INSERT {n} INTO orders", in_batches=in_batches)
     assert sorted(after["n"] for _, after in images(db, since)) == list(range(10_001))
 
 

@@ -116,17 +116,16 @@ def test_queries_and_batches_keep_to_foreign_keys(shop: Asking) -> None:
     assert settled(shop, "getSchema", at("posts"))["foreign_keys"][0]["validated"]
 
 
-def test_a_query_whose_cascades_are_too_large_fails_or_writes_in_parts(shop: Asking) -> None:
+def test_a_query_whose_cascades_exceed_a_small_transaction_is_atomic(shop: Asking) -> None:
     create(shop, "hubs", "spokes")
     shop.ask('FOR key IN ["a", "b"] INSERT {_key: key} INTO hubs')
     for hub in "ab":
         shop.ask("FOR n IN 1..5000 INSERT {hub: @hub} INTO spokes", params={"hub": hub})
     define(shop, "spokes", {"fields": ["hub"], "references": "hubs", "on_delete": "cascade"})
     wait_for(lambda: shop.client.call("getIndex", at=at("spokes", index="fk_hub")).json()["state"] == "ready", "index")
-    problem = shop.ask("FOR h IN hubs REMOVE h IN hubs", options={"atomic": True}, expect="query_limit").json()
-    assert "cascades" in problem["detail"]
+    shop.ask("FOR h IN hubs REMOVE h IN hubs INSERT {hub: h._key} INTO spokes", expect="foreign_key_violation")
     assert shop.rows("RETURN [LENGTH(hubs), LENGTH(spokes)]") == [[2, 10_000]]
-    assert shop.ask("FOR h IN hubs REMOVE h IN hubs").json()["extra"]["stats"]["writes_in_parts"]
+    assert "writes_in_parts" not in shop.ask("FOR h IN hubs REMOVE h IN hubs").json()["extra"]["stats"]
     assert shop.rows("RETURN [LENGTH(hubs), LENGTH(spokes)]") == [[0, 0]]
 
 

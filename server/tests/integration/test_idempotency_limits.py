@@ -21,7 +21,7 @@ WRITES = {
         "document", "rows", {"a": {}, "b": {}}, idempotency_key=key
     ).raise_for_errors(),
     "query": lambda db, key: db.with_options(query_idempotency_key=key).query("INSERT {} INTO rows"),
-    "journaled": lambda db, key: db.with_options(query_idempotency_key=key).query(
+    "journaled": lambda db, key: db.with_options(query_idempotency_key=key, in_batches=True).query(
         "INSERT {} INTO rows RETURN MD5(NEW)"
     ),
 }
@@ -34,7 +34,6 @@ def endpoint(tmp_path_factory):
         yield fleet.start(settings=settings).endpoint
 
 
-@pytest.mark.filterwarnings("ignore:the query wrote in parts")
 @pytest.mark.parametrize("kind", WRITES)
 def test_a_full_namespace_replays_its_keys_and_refuses_only_new_ones(endpoint, kind):
     write, keys = WRITES[kind], [f"invoice-{kind}", str(uuid4()), uuid4().hex, secrets.token_hex(16)]

@@ -16,9 +16,10 @@ def test_the_next_namespace_of_a_name_gets_no_replays_and_no_repeated_drop(fleet
         def query(text: str) -> dict[str, str]:
             return {"query": text, "namespace": "acme"}
 
+        batches = {"options": {"in_batches": True}}
         requests = [
             ("atomic", "POST", "/query/aql", query("INSERT {} INTO notes RETURN NEW")),
-            ("streamed", "POST", "/query/aql", query("INSERT {} INTO notes RETURN MD5(NEW)")),
+            ("streamed", "POST", "/query/aql", query("INSERT {} INTO notes RETURN MD5(NEW)") | batches),
             ("catalog", "POST", "/namespaces/acme/collections", {"name": "more", "model": "document"}),
         ]
         for tenant in range(4):  # each request creates the namespace in turn

@@ -211,8 +211,8 @@ def test_allow_phantoms_keeps_a_statement_atomic_without_validating_its_scans(db
         client = atomic.with_options(query_idempotency_key="first") if number == 0 else atomic
         client.query(f"LET found = POINTS('cpu') FOR s IN cpu FILTER LENGTH(found) REMOVE s IN cpu {options}")
         assert db.query("RETURN LENGTH(cpu)") == [0]
-    with pytest.raises(ApiError, match="must be atomic"):
-        atomic.query(f"FOR n IN 0..10000 INSERT {{}} INTO items {options}")
+    with pytest.raises(ApiError, match="drop in_batches"):
+        atomic.query(f"INSERT {{}} INTO items {options}", in_batches=True)
     with pytest.raises(ApiError, match="remove allowPhantoms"), db.transaction() as tx:
         tx.query(f"INSERT {{}} INTO items {options}")
     assert db.query("RETURN LENGTH(items)") == [10]

@@ -593,11 +593,12 @@ export const ErrorCode = {
   TOO_MANY_ITEMS: "too_many_items",
   /**
    * 413: The transaction exceeds `limit`, which is 10,000 writes, 10,000
-   * checks, or 8 MiB of documents (limits.batch_bytes_max). Nothing was
-   * written.
+   * checks, or 8 MiB of documents (limits.batch_bytes_max); for a statement or
+   * a delete by itself, 1,000,000 documents or 512 MiB. Nothing was written.
    *
    * Remedy: Split the work into several transactions. Delete a parent with many
-   * children outside a transaction.
+   * children outside a transaction. Give a larger statement the option
+   * `in_batches`.
    */
   TRANSACTION_TOO_LARGE: "transaction_too_large",
   /**

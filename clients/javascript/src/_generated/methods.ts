@@ -918,6 +918,13 @@ export interface StartQueryOptions extends WriteOptions, NamespaceOption {
    * Whether the query is one strictly serializable transaction. Default: false.
    */
   readonly atomic?: boolean;
+
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
+   * batch, at any size. A failure then leaves the earlier batches written.
+   * Default: false.
+   */
+  readonly inBatches?: boolean;
 }
 
 /** Options of `createExport`. */
@@ -1401,11 +1408,16 @@ export interface QueryOptions extends WriteOptions {
   readonly optimizer?: QueryOptimizer;
 
   /**
-   * Whether the query is one strictly serializable transaction. One that is too
-   * large then fails with nothing written, instead of writing in parts.
-   * Default: false.
+   * Whether the query is one strictly serializable transaction. Default: false.
    */
   readonly atomic?: boolean;
+
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
+   * batch, at any size. A failure then leaves the earlier batches written.
+   * Default: false.
+   */
+  readonly inBatches?: boolean;
 }
 
 /**
@@ -1429,6 +1441,7 @@ export const queryAqlOptionNames = [
   "idleTtlS",
   "optimizer",
   "atomic",
+  "inBatches",
 ];
 
 /**
@@ -1453,6 +1466,7 @@ export function queryAqlBody(options: QueryOptions): Record<string, unknown> {
       idle_ttl_s: options.idleTtlS,
       optimizer: options.optimizer,
       atomic: options.atomic,
+      in_batches: options.inBatches,
     },
   };
 }
@@ -2513,6 +2527,7 @@ export abstract class AdministrativeMethods {
       "memoryLimit",
       "failOnWarning",
       "atomic",
+      "inBatches",
     ]);
     return invoke(this.#core, "startQuery", isDetachedQuery, options, {
       body: {
@@ -2523,6 +2538,7 @@ export abstract class AdministrativeMethods {
           memory_limit: options.memoryLimit,
           fail_on_warning: options.failOnWarning,
           atomic: options.atomic,
+          in_batches: options.inBatches,
         },
         namespace: namespaceOf(this.#core, options.namespace),
       },

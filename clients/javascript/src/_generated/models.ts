@@ -1120,8 +1120,8 @@ export interface QueryStats {
   readonly from_cache?: boolean;
 
   /**
-   * Present and true if the query wrote in parts, not as one transaction. The
-   * first warning says why.
+   * Present and true if the query wrote in batches, as `in_batches` allows, and
+   * not as one transaction.
    */
   readonly writes_in_parts?: boolean;
 
@@ -1298,6 +1298,12 @@ export interface DocumentWrite {
 
   /** How the filter and an object in `pull` match arrays. Default: elements. */
   readonly array_matching?: ArrayMatching;
+
+  /**
+   * For `update_where` and `delete_where`, as the option of a query. Default:
+   * false.
+   */
+  readonly in_batches?: boolean;
 }
 
 /** A number of a sequence. */
@@ -1373,11 +1379,16 @@ export interface QueryOptions {
   readonly optimizer?: QueryOptimizer;
 
   /**
-   * Whether the query is one strictly serializable transaction. One that is too
-   * large then fails with nothing written, instead of writing in parts.
-   * Default: false.
+   * Whether the query is one strictly serializable transaction. Default: false.
    */
   readonly atomic?: boolean;
+
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
+   * batch, at any size. A failure then leaves the earlier batches written.
+   * Default: false.
+   */
+  readonly in_batches?: boolean;
 }
 
 /** A query. */
@@ -1712,7 +1723,7 @@ export interface Collection {
   readonly referenced_by?: readonly Referrer[];
 
   /**
-   * Its documents that are being deleted in parts because of their cascades;
+   * Its documents that are being deleted in batches because of their cascades;
    * missing if there are none.
    */
   readonly pending_deletes?: readonly PendingDelete[];
@@ -3666,6 +3677,13 @@ export interface DetachedQueryOptions {
    * Whether the query is one strictly serializable transaction. Default: false.
    */
   readonly atomic?: boolean;
+
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
+   * batch, at any size. A failure then leaves the earlier batches written.
+   * Default: false.
+   */
+  readonly in_batches?: boolean;
 }
 
 /** A query to run detached. */

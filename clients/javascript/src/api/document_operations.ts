@@ -16,6 +16,7 @@ import type {
 import type { Document } from "../operations/entities.js";
 import type { Documents } from "../operations/put_many.js";
 import type { FieldPath, MergePatch, Projection, UntypedInput, UpdateOperators } from "../values/document_types.js";
+import type { BatchesOption } from "../operations/document_queries.js";
 import type { ArrayMatchingOption } from "../values/filters.js";
 import type { DocumentStore } from "./document_store.js";
 import type { DocumentFilter, NewDocument, RevisionOption, StoredDocument, WithPositions } from "./types.js";
@@ -204,7 +205,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   updateWhere(
     filter: DocumentFilter<T>,
     changes: UpdateOperators<WithPositions<T>>,
-    options?: Write & ArrayMatchingOption,
+    options?: Write & ArrayMatchingOption & BatchesOption,
   ): Promise<number> {
     return this.#store.run(() =>
       this.#store.queries.updateWhere(this.#codec.filter(filter), this.#codec.update(changes), options ?? {}),
@@ -212,7 +213,7 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   }
 
   /** Delete all documents that match a non-empty filter, and return their number. */
-  deleteWhere(filter: DocumentFilter<T>, options?: Write & ArrayMatchingOption): Promise<number> {
+  deleteWhere(filter: DocumentFilter<T>, options?: Write & ArrayMatchingOption & BatchesOption): Promise<number> {
     return this.#store.run(() => this.#store.queries.deleteWhere(this.#codec.filter(filter), options ?? {}));
   }
 

@@ -15,6 +15,12 @@ import { checkVersion, type Document, type Version } from "./entities.js";
 import { isLostCursor, query, type QueryResult, RERUNS_MAX } from "./queries.js";
 import { RowIterator } from "./row_iterator.js";
 
+/** The option of `updateWhere` and `deleteWhere` that lifts their limit of a million documents. */
+export interface BatchesOption {
+  /** Whether a large write commits batch by batch. A failure then leaves the earlier batches written. */
+  readonly inBatches?: boolean;
+}
+
 /** Options of `findOne`. */
 export interface FindOneOptions<T> extends ArrayMatchingOption {
   /** The fields to sort by, such as `"-created"`, `["city", "-age"]` or `{ age: -1 }`. `_key` breaks ties. */
@@ -137,19 +143,20 @@ export class DocumentQueries {
     return firstRow(await this.#execute("write", body, options, [key])) as Document;
   }
 
-  async updateWhere(filter: unknown, changes: object, options: object): Promise<number> {
-    this.#check("write", options, []);
+  async updateWhere(filter: unknown, changes: object, { inBatches, ...options }: BatchesOption): Promise<number> {
+    this.#check("write", options, ["inBatches"]);
     const body = {
       op: "update_where",
       filter: this.#filter(filter),
       ...this.#changes(checkOptionNames(changes, OPERATORS)),
+      in_batches: inBatches,
     };
     return firstRow(await this.#execute("write", body, options)) as number;
   }
 
-  async deleteWhere(filter: unknown, options: object): Promise<number> {
-    this.#check("write", options, []);
-    const body = { op: "delete_where", filter: this.#filter(filter) };
+  async deleteWhere(filter: unknown, { inBatches, ...options }: BatchesOption): Promise<number> {
+    this.#check("write", options, ["inBatches"]);
+    const body = { op: "delete_where", filter: this.#filter(filter), in_batches: inBatches };
     return firstRow(await this.#execute("write", body, options)) as number;
   }
 

@@ -44,7 +44,9 @@ export interface PageOptions extends QueryOptions {
 }
 
 /** Options of `runScript`. */
-export interface ScriptOptions extends Omit<GeneratedQueryOptions, "atomic" | "batchSize">, NamespaceOption {}
+export interface ScriptOptions
+  extends Omit<GeneratedQueryOptions, "atomic" | "batchSize" | "inBatches">,
+    NamespaceOption {}
 
 /** Bind parameters. `@name` is bound by the key `name`, and the collection parameter `@@name` by `@name`. */
 export type QueryParams = Readonly<Record<string, unknown>>;
@@ -78,7 +80,7 @@ export const QUERY_OPTIONS = [...queryAqlOptionNames, "namespace", "consistency"
 
 /** The names in `ScriptOptions`. */
 export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
-  (name) => name !== "atomic" && name !== "batchSize",
+  (name) => name !== "atomic" && name !== "batchSize" && name !== "inBatches",
 );
 
 const MATCH_BY_EXAMPLE = /\bmatches\s*\(|\bupsert\s*@/i;

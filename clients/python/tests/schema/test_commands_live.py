@@ -230,10 +230,10 @@ def test_a_statement_that_fails_after_a_part_is_not_repeated_unasked(project: Pr
 
 
 @pytest.mark.slow
-def test_a_file_beyond_one_transaction_runs_in_parts(project: Project) -> None:
+def test_a_file_beyond_a_small_transaction_is_still_one(project: Project) -> None:
     project.write("1.aql", insert("a") + "FOR i IN 1..10001 INSERT {} INTO many;" + insert("b"))
 
-    assert "one by one" in project.migrate()
+    assert "one by one" not in project.migrate()
 
     assert (project.log(), project.db.count_collection("many").count) == (["a", "b"], 10_001)
 

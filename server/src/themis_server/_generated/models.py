@@ -898,7 +898,7 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Whether the rows came from the result cache."""
 
     writes_in_parts: bool | None = None
-    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
+    """Present and true if the query wrote in batches, as `in_batches` allows, and not as one transaction."""
 
     spilled_bytes: int | None = None
     """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
@@ -1053,6 +1053,9 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
     """How the filter and an object in `pull` match arrays. Default: elements."""
 
+    in_batches: bool | msgspec.UnsetType = msgspec.UNSET
+    """For `update_where` and `delete_where`, as the option of a query. Default: false."""
+
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A number of a sequence."""
@@ -1115,8 +1118,11 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The optimizer settings."""
 
     atomic: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether the query is one strictly serializable transaction. One that is too large then fails with nothing
-    written, instead of writing in parts. Default: false.
+    """Whether the query is one strictly serializable transaction. Default: false."""
+
+    in_batches: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
+    leaves the earlier batches written. Default: false.
     """
 
 
@@ -1432,7 +1438,7 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The foreign keys that refer to it; missing if there are none."""
 
     pending_deletes: list[PendingDelete] | None = None
-    """Its documents that are being deleted in parts because of their cascades; missing if there are none."""
+    """Its documents that are being deleted in batches because of their cascades; missing if there are none."""
 
 
 class CollectionOptionsChange(
@@ -3335,6 +3341,11 @@ class DetachedQueryOptions(
 
     atomic: bool | msgspec.UnsetType = msgspec.UNSET
     """Whether the query is one strictly serializable transaction. Default: false."""
+
+    in_batches: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
+    leaves the earlier batches written. Default: false.
+    """
 
 
 class DetachedQueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -28,8 +28,8 @@ _MEMBERS: Final = {
     "count": ("filter",),
     "translate": ("filter",),
     "update": ("key", "changes", "if_match", "upsert", "model"),
-    "update_where": ("filter", "changes"),
-    "delete_where": ("filter",),
+    "update_where": ("filter", "changes", "in_batches"),
+    "delete_where": ("filter", "in_batches"),
 }
 _ENVELOPE_DEPTH: Final = 3
 """The levels that a body adds to the values in it."""
@@ -73,7 +73,7 @@ class DocumentRequestParser:
         selection = self._target(body, raw)
         is_delete = body.op == "delete_where"
         statement = statements.delete_where(selection) if is_delete else _update(body, selection)
-        return statement, self.request(statement, models.QueryOptions(), token)
+        return statement, self.request(statement, models.QueryOptions(in_batches=body.in_batches), token)
 
     def _target(self, body: models.DocumentRead | models.DocumentWrite, raw: bytes) -> Selection:
         """Like `selection`, and refuse the members that its `op` does not take."""

@@ -134,6 +134,8 @@ class QueryRequestParser:
         if size > settings.text_bytes_max:
             raise failures.text_too_long(size, settings.text_bytes_max)
         options = _or(request.options, models.QueryOptions())
+        if _or(options.in_batches, False) and _or(options.atomic, False):
+            raise batches_refused("an atomic query")
         return QueryRequest(
             text=request.query,
             params=_params(_or(request.params, _NO_PARAMS), raw),
@@ -150,6 +152,7 @@ class QueryRequestParser:
             full_count=_or(options.full_count, False),
             profile=_or(options.profile, False),
             atomic=_or(options.atomic, False),
+            in_batches=_or(options.in_batches, False),
             fail_on_warning=_or(options.fail_on_warning, False),
             max_warning_count=_or(options.max_warning_count, _WARNINGS),
             rules=tuple(_or(_or(options.optimizer, models.QueryOptimizer()).rules, [])),
@@ -160,6 +163,12 @@ class QueryRequestParser:
                 {} if token is None else session.parse(token),
             ),
         )
+
+
+def batches_refused(what: str) -> ThemisServerError:
+    """Return the error for the option `in_batches` on `what`, such as "a script"."""
+    detail = f"{what} commits all its writes together; drop in_batches, or run the statement as a plain query"
+    return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/options/in_batches")
 
 
 def _parse_anew(

@@ -276,15 +276,6 @@ class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_
         ),
     ] = 256 * _MIB
     batch_items_max: Annotated[int, Meta(ge=1, le=100_000, description="Maximum items in a batch.")] = 10_000
-    large_cascades: Annotated[
-        bool,
-        Meta(
-            description=(
-                "Whether a delete whose cascades exceed one transaction runs in parts. Otherwise it fails with "
-                "transaction_too_large, and an expired parent stays. Give all nodes the same value."
-            )
-        ),
-    ] = True
     batch_response_bytes_max: Annotated[
         int,
         Meta(

@@ -139,7 +139,6 @@ SETTINGS: Final = {setting.name: setting for section in SECTIONS for setting in 
 INTERNAL: Final = frozenset(
     {
         "cluster.hedge_reads",
-        "limits.large_cascades",
         "peer.call_timeout_s",
         "peer.connect_timeout_s",
         "peer.frame_bytes_max",

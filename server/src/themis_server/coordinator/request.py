@@ -79,10 +79,10 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """See `IdempotencyKey.former`."""
     key_origin: KeyOrigin = KeyOrigin.CALLER
     atomic: bool = False
-    """Whether to fail rather than write in parts."""
+    """Whether it is strictly serializable."""
     principal: Principal = NOBODY
     runtime_per_write_s: float = 0.0
-    """What each document written in parts adds to `runtime_s`."""
+    """What each document written adds to `runtime_s`."""
     validates_reads: bool = False
     """Whether a commit validates all its reads: its own, or that of its `transaction`."""
     transaction: OpenTransaction | None = None
@@ -90,6 +90,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """Whether the text may have several statements. It is then also `atomic`."""
     needs_one_state: bool = False
     """Set for an atomic read without a snapshot. If one view of its namespace is not enough, it starts again in one."""
+    in_batches: bool = False
+    """Whether a query that exceeds a small transaction commits several, instead of one large one."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:

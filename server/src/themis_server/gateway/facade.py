@@ -52,6 +52,7 @@ from themis_server.gateway.transactions.dropped_indexes import DroppedIndexConst
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceValidator
 from themis_server.gateway.transactions.global_indexes.constraint import GlobalIndexConstraint
+from themis_server.gateway.transactions.large.transaction import LargeServices
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.pending_writes import ReplayContext
 from themis_server.gateway.transactions.records import Records
@@ -137,9 +138,6 @@ class Gateway:
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)
-        context = JobContext(catalog_sync, cascades, service, self.constraint_inspector, clock, jobs)
-        self.cascades = CascadeManager(context, self.records, self.scanner)
-        service.delete_in_parts = self.cascades.delete
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)
         self.atomic_reads = AtomicReader(shards.routing, self.snapshots)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
@@ -151,7 +149,12 @@ class Gateway:
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
         service.constraints.append(DroppedIndexConstraint(catalog_sync.catalog, shards))
-        service.constraints.append(ChangeImageConstraint(catalog_sync.catalog))
+        service.constraints.append(images := ChangeImageConstraint(catalog_sync.catalog))
+        inspector = self.constraint_inspector
+        self.large = LargeServices(service, retrier, catalog_sync.catalog, inspector, foreign_keys, self.unique, images)
+        context = JobContext(catalog_sync, cascades, service, inspector, clock, jobs)
+        self.cascades = CascadeManager(context, self.records, self.scanner, self.large)
+        service.large_delete = self.cascades.delete
         self.routed = RoutedReader(catalog_sync.catalog, shards, self.unique)
 
     async def _complete_fence(self, collection: Collection) -> None:

@@ -135,7 +135,7 @@ def execute_query(
         rows = validated_rows(statement, run, plan, profiler, journal)
     elif changes_data:
         check_searches(run, plan.vector_searches, statement.params)
-        rows = WriteExecutor(run, plan, compiler, journal, must_be_atomic=statement.atomic).rows()
+        rows = WriteExecutor(run, plan, compiler, journal, in_batches=statement.in_batches).rows()
     elif plan.vector_searches:
         rows = checked_rows(read, run, plan.vector_searches, statement.params)
     else:

@@ -83,8 +83,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     idempotency_key: str | None = None
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which has no derived files and cannot be written."""
-    atomic: bool = False
-    """Whether to fail rather than write in parts."""
+    in_batches: bool = False
+    """Whether to write in parts rather than as a large transaction."""
     is_inline: bool = False
     """Whether it runs on the node's event loop, so that its program must check the sizes of values."""
     scatters: bool = False

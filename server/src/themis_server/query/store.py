@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
-from typing import Any, NamedTuple, Protocol, TypeAlias, TypeVar
+from typing import Any, Final, NamedTuple, Protocol, TypeAlias, TypeVar
 
 import msgspec
 import numpy as np
@@ -87,14 +87,21 @@ class WriteOutcome(msgspec.Struct, frozen=True, array_like=True):
     refusal: Refusal | None = None
 
 
+LARGE_WRITES_MAX: Final = 1_000_000
+"""The documents that a statement may write atomically, cascades included."""
+LARGE_BYTES_MAX: Final = 512 << 20
+
+
 class TransactionLimits(msgspec.Struct, frozen=True, array_like=True):
-    """What a query may write atomically. It may check `writes_max` more documents."""
+    """What a small transaction may write, which is one log entry for each shard. It may check `writes_max` more."""
 
     writes_max: int
     bytes_max: int
     document_bytes_max: int
     row_bytes_max: int
     """The largest result row that can be sent."""
+    large_writes_max: int = LARGE_WRITES_MAX
+    large_bytes_max: int = LARGE_BYTES_MAX
 
 
 class Receipt(msgspec.Struct, frozen=True, array_like=True):

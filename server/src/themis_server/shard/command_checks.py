@@ -25,6 +25,7 @@ from themis_server.statemachine.command import (
     Prepare,
     Receipt,
     SetWriteFence,
+    Stage,
     TransactionCommand,
     Write,
     WriteOp,
@@ -114,6 +115,8 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
         is_valid &= len({write.entity_key for write in writes}) == len(writes)
         if isinstance(step, Prepare):
             is_valid &= 1 <= step.home <= _GROUP_MAX
+            named = (*step.collections, *step.locked) if isinstance(step, Stage) else ()
+            is_valid &= all([0 <= collection <= _COLLECTION_MAX for collection in named])
             is_valid &= step.needs_locks or (step.write_set.reads is not None and not writes)
         elif step.receipt is not None:
             is_valid &= _is_valid_receipt(step.receipt, len(writes))

@@ -154,7 +154,7 @@ class LocalHost:
 
         def make_reader(replica: Replica, part: ReadPart) -> Callable[[], _Values]:
             wanted = part.entity_keys
-            return lambda: (*_read_up_to(replica, wanted, room), dependencies_of(replica.view, wanted))
+            return lambda: (*_read_up_to(replica, part, room), dependencies_of(replica.view, wanted))
 
         return await self._each_read(
             request,
@@ -533,13 +533,13 @@ def _is_stamped(part: _ReadingPart) -> bool:
     return isinstance(part, PagePart | LookupPart | ProbePart)
 
 
-def _read_up_to(replica: Replica, entity_keys: bytes, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
+def _read_up_to(replica: Replica, part: ReadPart, room: int) -> tuple[list[bytes | None], tuple[int, ...]]:
     """Read entities up to `room` bytes, at least one; return them, and the dropped collections among the misses."""
     values: list[bytes | None] = []
     missed: set[bytes] = set()
-    step = STEP * ENTITY_KEY_BYTES
+    entity_keys, step = part.entity_keys, STEP * ENTITY_KEY_BYTES
     for start in range(0, len(entity_keys), step):
-        for stored in replica.multi_get(entity_keys[start : start + step]):
+        for stored in replica.multi_get(entity_keys[start : start + step], part.staged_by):
             if stored is None:
                 at = len(values) * ENTITY_KEY_BYTES
                 missed.add(entity_keys[at : at + _COLLECTION_BYTES])

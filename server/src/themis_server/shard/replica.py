@@ -58,6 +58,7 @@ from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
 from themis_server.statemachine.record_pools import PoolFull
+from themis_server.statemachine.staged_rows import as_staged
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
@@ -70,6 +71,8 @@ BARRIER_WAIT_S: Final = 0.25
 """How long a read that another replica could also serve waits for a read barrier here."""
 INTENT_WAIT_S: Final = 5.0
 """How long a read waits for write intents: enough for an election in a transaction's home shard, and its recovery."""
+_LARGE_INTENT_WAIT_S: Final = 60.0
+"""The same for a large one, which is applied in pieces. The request's own time limit usually comes first."""
 _CUTOVER_WAIT_S: Final = 0.4
 """Together with a wait for locks it is below the dispatcher's first timeout, so a caller gets a definite answer."""
 
@@ -372,7 +375,9 @@ class Replica:
             else:
                 _fail(barrier, lock_timeout(self.shard_id))
 
-        resolved = self.applied.watch(lambda: all(one.version not in blocking for one in view.intents), INTENT_WAIT_S)
+        is_large = any([one.is_large and one.version in blocking for one in view.intents])
+        wait_s = _LARGE_INTENT_WAIT_S if is_large else INTENT_WAIT_S
+        resolved = self.applied.watch(lambda: all(one.version not in blocking for one in view.intents), wait_s)
         resolved.add_done_callback(finish)
         barrier.add_done_callback(lambda _: resolved.cancel())
 
@@ -518,12 +523,19 @@ class Replica:
         """Return the stored form of an entity (see storage.values), or None."""
         return self.engine.get((self._prefixes.get(collection) or self.key_prefix(collection)) + uuid)
 
-    def multi_get(self, entity_keys: bytes) -> list[bytes | None]:
-        """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid."""
-        before = self._before_collection
-        return self.engine.multi_get(
-            [before + entity_keys[at : at + ENTITY_KEY_BYTES] for at in range(0, len(entity_keys), ENTITY_KEY_BYTES)]
-        )
+    def multi_get(self, entity_keys: bytes, staged_by: bytes = b"") -> list[bytes | None]:
+        """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid.
+
+        They include the writes of the large transaction `staged_by`.
+        """
+        before, starts = self._before_collection, range(0, len(entity_keys), ENTITY_KEY_BYTES)
+        found = self.engine.multi_get([before + entity_keys[at : at + ENTITY_KEY_BYTES] for at in starts])
+        for intent in self.view.intents if staged_by else ():
+            if intent.is_large and intent.transaction == staged_by:
+                prefix, _ = keys.staged_rows_range(self.group, intent.version)
+                rows = self.engine.multi_get([prefix + entity_keys[at : at + ENTITY_KEY_BYTES] for at in starts])
+                return list(as_staged(rows, found))
+        return found
 
     def key_prefix(self, collection: int) -> bytes:
         """Return the key prefix of a collection's entities in this shard.

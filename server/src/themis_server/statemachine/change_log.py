@@ -90,7 +90,7 @@ class Sequencer:
     ) -> None:
         """`version` is the first that the command takes, and `changes` are those that precede the appends."""
         # A large transaction appends in several steps, which all get the number of the first.
-        earlier = [one.version for one in intents if one.appends and one.transaction == transaction]
+        earlier = [one.sequence for one in intents if one.appends and one.transaction == transaction]
         self._sequence = min(earlier, default=version).to_bytes(SEQUENCE_BYTES)
         self._versions = {change.write.entity_key.hex(): change.version for change in changes}
 

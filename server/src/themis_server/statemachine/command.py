@@ -262,6 +262,20 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
         return self.write_set.reservation == self.transaction
 
 
+class Stage(Prepare, frozen=True, tag="stg"):
+    """A `Prepare` of a large transaction, whose steps all add to one intent. They see each other's writes.
+
+    The steps of a shard are sent one at a time. The lease starts again with each `RenewReservation`.
+    """
+
+    collections: tuple[int, ...] = ()
+    """Those that later steps will write."""
+    locked: tuple[int, ...] = ()
+    """Collections that no other transaction may write from now on."""
+    seals: bool = False
+    """Whether it is the last step. The transaction may commit after it, so reads wait from now on."""
+
+
 class Receipt(msgspec.Struct, array_like=True, frozen=True):
     """The idempotency record that a `Commit` stores; `digest`, `fingerprint` and `pool` are as in `Mutate`."""
 
@@ -295,7 +309,10 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
 
 
 class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
-    """Apply the intents of a transaction that have the `committed` versions, and discard its others. Idempotent."""
+    """Apply the intents of a transaction that have the `committed` versions, and discard its others. Idempotent.
+
+    It applies only a piece of a large intent, and is repeated for as long as its result is `PENDING`.
+    """
 
     transaction: bytes
     committed: tuple[int, ...] = ()
@@ -311,7 +328,7 @@ class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):
 
 
 class RenewReservation(msgspec.Struct, array_like=True, frozen=True, tag="rnw"):
-    """Start the lease of a reservation again, if the shard still has it."""
+    """Start the lease of a reservation or a large intent again, if the shard still has it."""
 
     transaction: bytes
 
@@ -336,7 +353,7 @@ class AdvanceVersion(msgspec.Struct, array_like=True, frozen=True, tag="av"):
 
 
 TransactionCommand = (
-    AdvanceVersion | Prepare | Commit | Resolve | Push | RenewReservation | ExpireTransactions | SetWriteFence
+    AdvanceVersion | Prepare | Stage | Commit | Resolve | Push | RenewReservation | ExpireTransactions | SetWriteFence
 )
 
 
@@ -531,7 +548,7 @@ class StepStatus(IntEnum):
     COMMITTED = 2
     ABORTED = 3
     PENDING = 4
-    """The home shard has no decision yet."""
+    """The home shard has no decision yet, or a `Resolve` has more to apply."""
     EXPIRED = 5
     """The transaction can no longer commit. If it ever did, its intents are resolved and its record is deleted."""
     FAILED = 6

@@ -53,6 +53,13 @@ def with_committed(view: PagedReader, floors: Mapping[int, int]) -> PagedReader:
     return OverlaidPages(view, overlay.pending) if overlay else view
 
 
+def unsettled_collections(view: PagedReader, floors: Mapping[int, int]) -> frozenset[int]:
+    """Return the collections that a large transaction may have changed in part. Its readers need a later view."""
+    reader = RowReader(view)
+    found = [intent.large for shard, floor in floors.items() for _, intent in load_intents(reader, shard, floor)]
+    return frozenset[int]().union(*[large.collections for large in found if large is not None and large.is_sealed])
+
+
 def _resolve(reader: Reader, shard: int, state: MachineState, intent: StoredIntent, overlay: Overlay) -> None:
     """Unlike a whole state machine, this loads nothing of other collections: a shard may have thousands."""
     written = {write.collection for write, _ in intent.changes}

@@ -40,6 +40,7 @@ from themis_server.statemachine.command import (
     SetOwnership,
     SetSchema,
     SetWriteFence,
+    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -363,6 +364,8 @@ class DataMachine:
         if self.state.rules < rules.TRANSACTIONS:
             return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
         match command:
+            case Stage():
+                return self._transactions.stage(command, proposed, overlay)
             case Prepare():
                 return self._transactions.prepare(command, proposed, overlay)
             case Commit():

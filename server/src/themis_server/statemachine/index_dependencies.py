@@ -37,7 +37,11 @@ class IndexDependencies:
 
     def record(self, writes: Iterable[Write], participants: VersionVector, overlay: Overlay) -> None:
         """Record that a transaction with these versions in its shards has made some writes in this one."""
-        for collection in sorted(dependent_collections(writes)):
+        self.record_in(dependent_collections(writes), participants, overlay)
+
+    def record_in(self, collections: Iterable[int], participants: VersionVector, overlay: Overlay) -> None:
+        """Like `record`, given the `dependent_collections` of the writes."""
+        for collection in sorted(collections):
             if collection not in self._dropped:
                 self.merge(collection, participants, overlay)
 

@@ -6,7 +6,7 @@ so applying it later cannot fail. Whether it is applied is decided by the transa
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator
 from itertools import chain
 from types import MappingProxyType
 from typing import NamedTuple
@@ -89,6 +89,30 @@ class Intent(NamedTuple):
     """Not stored: the leader only watches it change."""
     is_announcement: bool = False
     """See `Prepare.is_announcement`. It is never applied, so nothing is `written`."""
+    is_large: bool = False
+    """Whether its writes and locks are `staged_rows`, and so neither in `locks` nor in `written`."""
+    is_sealed: bool = False
+    """Whether it is large, and may be committed or even applied in part. All reads of its `collections` then wait."""
+    checked: frozenset[int] = frozenset()
+    """The collections in which a large one has only locks."""
+    first_append: int = 0
+    """The version at which a large one began to append."""
+
+    @property
+    def writes(self) -> bool:
+        """Whether its commit changes the shard, as far as is known yet."""
+        return self.is_large or bool(self.written)
+
+    @property
+    def sequence(self) -> int:
+        """The sequence number of its entries in change logs."""
+        return self.first_append or self.version
+
+    def may_write(self, entity_keys: Iterable[bytes]) -> bool:
+        """Whether a read of some entities must wait for it."""
+        if self.is_sealed:
+            return any(int.from_bytes(key[:4]) in self.collections for key in entity_keys)
+        return not self.written.isdisjoint(entity_keys)
 
     def yields_to(self, command: Mutate | Prepare | Commit) -> bool:
         """Whether its locks do not apply to a command.
@@ -100,6 +124,19 @@ class Intent(NamedTuple):
         if not self.is_reservation or (isinstance(command, Prepare) and command.is_reservation):
             return self.transaction == command.transaction
         return b"" < command.write_set.reservation <= self.transaction
+
+
+class LargeIntent(msgspec.Struct, array_like=True, frozen=True):
+    """What a large intent stores besides its rows. Fields are only ever appended."""
+
+    collections: frozenset[int] = frozenset()
+    checked: frozenset[int] = frozenset()
+    dependents: frozenset[int] = frozenset()
+    """See `index_dependencies.dependent_collections`."""
+    first_append: int = 0
+    is_sealed: bool = False
+    applied: bytes = b""
+    """The entity key up to which its rows are applied."""
 
 
 class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
@@ -118,12 +155,16 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
     ranges: dict[int, tuple[IndexSpan, ...]] = {}
     is_reservation: bool = False
     is_announcement: bool = False
+    large: LargeIntent | None = None
+    """If set, `step` and `outcomes` are those of its latest step."""
 
     def encode(self) -> bytes:
         """Return its bytes, without the fields of later rules if it uses none: earlier releases store the same."""
-        fields = msgspec.structs.astuple(self)[:-3]
+        fields = msgspec.structs.astuple(self)[:-4]
         # The encoder can sort only string keys, and `ranges` is sorted.
         ranges = msgspec.Raw(msgspec.msgpack.encode(self.ranges))
+        if self.large is not None:
+            return encode((*fields, ranges, False, False, self.large))
         if self.is_announcement:
             return encode((*fields, ranges, self.is_reservation, True))
         return encode((*fields, ranges, self.is_reservation) if self.ranges or self.is_reservation else fields)
@@ -133,7 +174,7 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
         written = frozenset([write.collection.to_bytes(4) + write.uuid for write, _ in self.changes])
         collections = frozenset([write.collection for write, _ in self.changes])
         locks = Locks(self.exclusive, self.shared)
-        return Intent(
+        intent = Intent(
             version,
             self.transaction,
             self.step,
@@ -147,6 +188,16 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
             is_reservation=self.is_reservation,
             is_announcement=self.is_announcement,
             appends=any([write.op == APPEND for write, _ in self.changes]),
+        )
+        if (large := self.large) is None:
+            return intent
+        return intent._replace(
+            collections=large.collections,
+            appends=bool(large.first_append),
+            is_large=True,
+            is_sealed=large.is_sealed,
+            checked=large.checked,
+            first_append=large.first_append,
         )
 
 

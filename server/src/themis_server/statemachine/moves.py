@@ -233,6 +233,8 @@ class MoveParticipant:
             self._store(replace(self.record, phase=Phase.SEALED), overlay)
 
     def _locks_moving_keys(self, intent: Intent) -> bool:
+        if intent.is_large:
+            return True
         return any(slot is None or slot_key(slot) in self._ranges for slot in map(slot_of, intent.ranges)) or any(
             entity_placement(key) in self._ranges for locked in intent.locks for key in locked
         )

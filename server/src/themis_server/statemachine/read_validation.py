@@ -120,18 +120,21 @@ class ReadValidator:
         return holders
 
     def writers_in(self, locks: RangeLocks, intents: Iterable[Intent], overlay: Overlay) -> set[bytes]:
-        """Return the transactions that have prepared a write within some ranges."""
+        """Return the transactions that have prepared a write within some ranges; a large one may have."""
         return {
             intent.transaction
             for intent in intents
             if not intent.collections.isdisjoint(locks)
-            and (stored := overlay.get(keys.intent(self._shard, intent.version)))  # a live state may have resolved it
-            and any(
-                self._is_within(locks, write, (self._stored(write.collection, write.uuid, overlay), after))
-                for write, after in decode_intent(stored).changes
-                if write.collection in locks
-            )
+            and (intent.is_large or self._writes_within(locks, intent, overlay))
         }
+
+    def _writes_within(self, locks: RangeLocks, intent: Intent, overlay: Overlay) -> bool:
+        stored = overlay.get(keys.intent(self._shard, intent.version))  # a live state may have resolved it
+        return stored is not None and any(
+            self._is_within(locks, write, (self._stored(write.collection, write.uuid, overlay), after))
+            for write, after in decode_intent(stored).changes
+            if write.collection in locks
+        )
 
     def _is_within(self, locks: RangeLocks, write: Write, images: Sequence[bytes | None]) -> bool:
         spans, uuid = locks[write.collection], write.uuid

@@ -44,6 +44,7 @@ need them.
    - such an index holds and compares times by their `time_key`, and its `DATE_DIFF` follows the calendar
    - idempotency records expire by elapsed time (see `MachineState.clock_ms`)
    - collections have the version vector of their transactions, and every two-phase commit takes a version
+   - large transactions stage their writes in rows, and are resolved in pieces (see `staged_rows`)
 """
 
 from __future__ import annotations
@@ -73,6 +74,7 @@ SORTED_RUNS: Final = 5
 EXACT_INDEXES: Final = 6
 ELAPSED_TIME: Final = 6
 COMMIT_VECTORS: Final = 6
+LARGE_TRANSACTIONS: Final = 6
 NEWEST: Final = 6
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
 """The release that all nodes must run before each rules version is activated."""

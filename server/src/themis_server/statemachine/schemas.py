@@ -7,6 +7,8 @@ constraints, which also concern deletes.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from themis_server.statemachine.command import VIOLATED, Mutate, PointRow, SetSchema, SetWriteFence, Write, WriteOp
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
@@ -54,6 +56,10 @@ class SchemaRevisions:
             return 0
         schemas = [self.revisions.get(write.collection, 0) for write in writes if write.op in (_PUT, _PATCH)]
         return max([self.required_fence(writes), *schemas])
+
+    def required_for(self, collections: Iterable[int]) -> int:
+        """Like `required_catalog`, for any writes to some collections."""
+        return max([max(self.fences.get(one, 0), self.revisions.get(one, 0)) for one in collections], default=0)
 
     def needs_revalidation(self, command: Mutate, overlay: Overlay) -> bool:
         """Whether the documents must be validated again before they can be written."""

@@ -3,6 +3,8 @@
     participant    Prepare: validate, lock, store intents            Resolve: apply or discard them, unlock
     home shard     Commit: validate, write, record "committed"       Push: report the record, or record "aborted"
 
+A large transaction prepares in many steps (Stage), also in its home shard, and each shard resolves it in pieces.
+
 The first record of a transaction is final. Records cannot be kept forever, so the home shard has a horizon: a
 transaction that started at or before it and has no record can never commit. Only records behind the horizon are
 deleted. Nothing here depends on clocks agreeing. The whole protocol: docs/internals/transactions.md.
@@ -11,8 +13,11 @@ deleted. Nothing here depends on clocks agreeing. The whole protocol: docs/inter
 from __future__ import annotations
 
 from collections.abc import Iterable
+from operator import attrgetter
+from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from themis_server.statemachine import idempotency, intents, rules
 from themis_server.statemachine.change_log import Sequencer
@@ -31,6 +36,7 @@ from themis_server.statemachine.command import (
     RenewReservation,
     Resolve,
     Result,
+    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -40,18 +46,22 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
-from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
-from themis_server.statemachine.intents import Intent, LockTable, StoredIntent, TransactionRecord
+from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector, dependent_collections
+from themis_server.statemachine.intents import Intent, LargeIntent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
 from themis_server.statemachine.read_checks import overlap
 from themis_server.statemachine.read_validation import ReadValidator, StaleReadError
 from themis_server.statemachine.schemas import SchemaRevisions
+from themis_server.statemachine.staged_rows import StagedRows, as_staged
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.placement import PlacementKey
 from themis_server.storage.writes import placements
+
+_ENTITY_KEY: Final = slice(-20, None)
+_version: Final = attrgetter("version")
 
 
 class Horizon(msgspec.Struct, array_like=True):
@@ -114,12 +124,13 @@ class Participant:
             return None
         is_plain = isinstance(command, Mutate)
         ignored = () if is_plain else {intent.transaction for intent in self.intents if intent.yields_to(command)}
-        if self._locks.blocks(intents.locks_of(command), ignored):
+        if self._locks.blocks(locks := intents.locks_of(command), ignored):
             return Locked()
-        others, holders = [intent for intent in self.intents if intent.transaction not in ignored], set[bytes]()
+        others = [intent for intent in self.intents if intent.transaction not in ignored]
+        holders = {one.transaction for one in others if one.is_large and self._rows(one, overlay).blocks(one, locks)}
         if readers := [intent for intent in others if intent.ranges]:
             writes = command.writes if isinstance(command, Mutate) else command.write_set.writes
-            holders = self._reads.readers_of(writes, readers, overlay)
+            holders |= self._reads.readers_of(writes, readers, overlay)
             for row in command.points if isinstance(command, Mutate) else ():
                 holders |= {one.transaction for one in readers if one.is_reservation and row.collection in one.ranges}
         if not isinstance(command, Mutate) and command.write_set.reads is not None:
@@ -128,7 +139,12 @@ class Participant:
                 holders |= {one.transaction for one in readers if one.is_reservation and overlap(one.ranges, ranges)}
             else:
                 holders |= self._reads.writers_in(ranges, others, overlay)
+        if isinstance(command, Stage) and command.locked:
+            holders |= self._reads.writers_in(dict.fromkeys(command.locked, ()), others, overlay)
         return Locked(frozenset(holders)) if holders else None
+
+    def _rows(self, intent: Intent, overlay: Overlay) -> StagedRows:
+        return StagedRows(self._shard, intent.version, overlay)
 
     def prepare(self, command: Prepare, proposed: int, overlay: Overlay) -> Result:
         """Validate writes, lock their entities and store them as an intent; all of them or none."""
@@ -156,7 +172,7 @@ class Participant:
             command.lease_ms,
             *intents.locks_of(command),
             outcomes,
-            tuple([(msgspec.structs.replace(change.write, document=b""), change.after) for change in changes]),
+            tuple([(replace(change.write, document=b""), change.after) for change in changes]),
             {} if reads is None else reads.range_locks(),
             command.is_reservation,
             command.is_announcement and self._state.rules >= rules.ANNOUNCEMENTS,
@@ -166,6 +182,51 @@ class Participant:
         self.intents = (*self.intents, intent)
         self._locks.acquire(intent.transaction, intent.locks)
         return self._prepared(version, stored, digests)
+
+    def stage(self, command: Stage, proposed: int, overlay: Overlay) -> Result:
+        """Add a step to the intent of a large transaction; all of its writes or none."""
+        last_version, writes = self._state.last_version, command.write_set.writes
+        if self._state.rules < rules.LARGE_TRANSACTIONS:
+            return StepResult(StepStatus.RULES_TOO_OLD, last_version)
+        intent = next((one for one in self.intents if one.is_large and one.transaction == command.transaction), None)
+        earlier = None if intent is None else intents.load_intent(overlay, self._shard, intent.version)
+        if intent is not None and earlier is not None and command.step <= earlier.step:  # a duplicate
+            return self._prepared(intent.version, earlier, ())
+        if (rejection := self._rejection(command, (), overlay)) is not None:
+            return rejection
+        large = LargeIntent() if earlier is None or earlier.large is None else earlier.large
+        # A fence has not waited for this intent.
+        required = self._schemas.required_for(large.collections) if command.seals else 0
+        if required > command.write_set.catalog_revision:
+            return StaleSchema(required)
+        step_version = self._entities.next_version(proposed)
+        version = step_version if intent is None else intent.version
+        rows = StagedRows(self._shard, version, overlay)
+        evaluated = self._evaluate(command, proposed, last_version, overlay, rows)
+        if isinstance(evaluated, StepResult):
+            return evaluated
+        outcomes, changes = evaluated
+        rows.write(changes)
+        written, checked = {change.write.collection for change in changes}, set[int]()
+        for write, (status, _) in zip(writes, outcomes, strict=True) if len(changes) < len(writes) else ():
+            if status in (Status.CHECKED, Status.NOT_FOUND):
+                rows.lock(write.entity_key, exclusive=command.exclusive or write.op != WriteOp.CHECK)
+                checked.add(write.collection)
+        appends = not large.first_append and any([write.op == APPEND for write in writes])
+        large = LargeIntent(
+            large.collections.union(written, command.collections),
+            large.checked | checked,
+            large.dependents | dependent_collections(writes),
+            step_version if appends else large.first_append,
+            command.seals,
+        )
+        locked = dict.fromkeys(sorted({*command.locked, *(() if intent is None else intent.ranges)}), ())
+        head = command.transaction, command.step, command.home, command.priority, command.lease_ms
+        stored = StoredIntent(*head, frozenset(), frozenset(), outcomes, (), dict(locked), large=large)
+        overlay.put(keys.intent(self._shard, version), stored.encode())
+        current = stored.summary(version)._replace(renewals=0 if intent is None else intent.renewals)
+        self.intents = tuple(sorted([*[one for one in self.intents if one is not intent], current], key=_version))
+        return self._prepared(version, stored, ())
 
     def _prepared(self, version: int, stored: StoredIntent, digests: tuple[int, ...]) -> StepResult:
         return StepResult(
@@ -177,10 +238,18 @@ class Participant:
 
     def resolve(self, command: Resolve, proposed: int, overlay: Overlay) -> Result:
         """Apply the committed intents of a transaction, discard its others, and release its locks."""
+        unfinished = None
         for intent in self.intents:
             if intent.transaction != command.transaction:
                 continue
-            if intent.version in command.committed:
+            if intent.is_large:
+                # Only a shard that has lost the end of its log lacks the seal of a committed one.
+                is_committed = intent.is_sealed and intent.version in command.committed
+                if is_committed and self._apply_piece(intent, command, proposed, overlay):
+                    unfinished = intent
+                    continue
+                self._rows(intent, overlay).delete()
+            elif intent.version in command.committed:
                 changes = intents.load_intent(overlay, self._shard, intent.version).changes
                 self._entities.store_prepared(changes, proposed, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
@@ -189,8 +258,24 @@ class Participant:
             overlay.delete(keys.intent(self._shard, intent.version))
             self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
-        self.intents = tuple([intent for intent in self.intents if intent.transaction != command.transaction])
-        return StepResult(StepStatus.DONE, self._state.last_version)
+        self.intents = tuple(
+            [one for one in self.intents if one.transaction != command.transaction or one is unfinished]
+        )
+        return StepResult(StepStatus.DONE if unfinished is None else StepStatus.PENDING, self._state.last_version)
+
+    def _apply_piece(self, intent: Intent, command: Resolve, proposed: int, overlay: Overlay) -> bool:
+        """Apply the next rows of a large intent, and return whether there may be more."""
+        stored = intents.load_intent(overlay, self._shard, intent.version)
+        assert stored.large is not None
+        piece, applied = self._rows(intent, overlay).piece(stored.large.applied)
+        self._entities.store_prepared(piece, proposed, overlay)
+        if not stored.large.applied:
+            self._record_vector(sorted(stored.large.collections), command.participants, overlay)
+            self._dependencies.record_in(stored.large.dependents, command.participants, overlay)
+        if applied is not None:
+            progressed = replace(stored, outcomes=(), large=replace(stored.large, applied=applied))
+            overlay.put(keys.intent(self._shard, intent.version), progressed.encode())
+        return applied is not None
 
     def commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         """Decide a transaction: apply the home shard's writes and record the commit, or record the abort."""
@@ -264,7 +349,7 @@ class Participant:
         return StepResult(StepStatus.ABORTED, self._state.last_version)
 
     def renew(self, command: RenewReservation) -> Result:
-        """Count a renewal of a reservation."""
+        """Count a renewal of a reservation or a large intent."""
         self.intents = tuple(
             [
                 one._replace(renewals=one.renewals + 1) if one.transaction == command.transaction else one
@@ -278,7 +363,9 @@ class Participant:
         horizon = self._horizon
         if until_us := min(command.delete_until_us, horizon.expired_us):
             overlay.delete_range(*keys.transaction_records_range(self._shard, until_us))
-        horizon.expired_us, horizon.next_us = horizon.next_us, horizon.newest_us
+        large = [started_us(one.transaction) - 1 for one in self.intents if one.is_large and one.home == self._shard]
+        next_us = max(min([horizon.next_us, *large]), horizon.expired_us)  # a large transaction may take any time
+        horizon.expired_us, horizon.next_us = next_us, horizon.newest_us
         overlay.put(keys.transaction_horizon(self._shard), intents.encode(horizon))
         return StepResult(StepStatus.DONE, self._state.last_version)
 
@@ -334,7 +421,12 @@ class Participant:
         return any(intent.transaction == transaction for intent in self.intents)
 
     def _evaluate(
-        self, command: Prepare | Commit, proposed: int, last_version: int, overlay: Overlay
+        self,
+        command: Prepare | Commit,
+        proposed: int,
+        last_version: int,
+        overlay: Overlay,
+        staged: StagedRows | None = None,
     ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult:
         """Evaluate all writes without storing any. If one fails, the shard's version goes back to `last_version`."""
         outcomes: list[Outcome] = []
@@ -343,7 +435,10 @@ class Participant:
         write_set, sequencer = command.write_set, None
         bytes_left = write_set.patched_bytes_max
         rows = self._entities.rows_of(write_set.writes)
-        for position, stored in enumerate(overlay.get_each(rows)):
+        found: Iterable[bytes | None] = overlay.get_each(rows)
+        if staged is not None:
+            found = as_staged(staged.get_each([row[_ENTITY_KEY] for row in rows]), found)
+        for position, stored in enumerate(found):
             write, key = write_set.writes[position], rows[position]
             if write.op == APPEND:
                 first_version = max(proposed, last_version + 1)

@@ -33,6 +33,8 @@
       'Q' shard:2 'D' collection:4            the versions of other shards that claims or copies depend on
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
+      'Q' shard:2 'S' version:8 collection:4 uuid:16
+                                              a write or a lock of a large intent (see statemachine/staged_rows.py)
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
       'Q' shard:2 'V' collection:4            the versions, in all their shards, of the transactions that changed it
       'V' shard:2 'P' pool:9                  a pool of idempotency records: their number and earliest expiry
@@ -226,6 +228,12 @@ def intent(shard: int, version: int) -> bytes:
 def intents_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's write intents."""
     return _GROUP.pack(b"Q", shard) + b"I", _GROUP.pack(b"Q", shard) + b"J"
+
+
+def staged_rows_range(shard: int, version: int) -> tuple[bytes, bytes]:
+    """[start, end) of the rows of the large intent at `version`. Each key is the start and an entity key."""
+    start = _GROUP.pack(b"Q", shard) + b"S" + version.to_bytes(8)
+    return start, after_prefix(start)
 
 
 def transaction_record(shard: int, transaction: bytes) -> bytes:

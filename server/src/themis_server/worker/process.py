@@ -348,7 +348,7 @@ def _statement(command: RunQuery) -> Statement:
         is_fragment=command.is_fragment,
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,
-        atomic=command.atomic,
+        in_batches=command.in_batches,
         validates_reads=command.validates_reads,
         transaction=command.transaction,
         scatters=command.scatters,

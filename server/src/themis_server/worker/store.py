@@ -116,7 +116,7 @@ class NodeStore:
             fragment_count: the number of nodes on which the query's fragments would run.
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
-            runtime_per_write_s: what each document written in parts adds to it.
+            runtime_per_write_s: what each document written adds to it.
             transaction_limits: what the query may write atomically; None: it must write in parts.
         """
         self.transaction_limits = transaction_limits

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence, Set
 import msgspec
 
 from themis_server.query.commit.constraints import Child, Constraints, Requirements
-from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.message import Atomicity, Commit, LargeStep
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import Changes
@@ -61,6 +61,12 @@ class CommitClient(msgspec.Struct, eq=False):
                 self._collections.clear()  # the commit has created the collection
             if written := sum([outcome.status is WriteStatus.WRITTEN for outcome in result.outcomes]):
                 self._backoff.reset(written * self._runtime_per_write_s)
+        elif commit.step is LargeStep.OPEN:
+            self._collections.clear()  # it creates those that are missing
+            if commit.locked:
+                self._refresh()
+        elif commit.step is LargeStep.PIECE:
+            self._backoff.extend(len(commit.writes) * self._runtime_per_write_s)
         elif commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
             self._view.reads_one_state = self._view.reads_whole = False
             self._view.is_open &= commit.reads is None  # the next part may read the same ranges

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from server.tests.cluster.harness import Cluster, until
-from themis import QueryWarning, ThemisClient, ThemisError
+from themis import ThemisClient, ThemisError
 
 _NEWEST = "FOR t IN tickets FILTER t.owner == @value SORT t.at DESC LIMIT 10 RETURN t"
 _BY_NUMBER = "FOR t IN tickets FILTER t.at == @value RETURN t"
@@ -51,8 +51,7 @@ def test_lookups_stay_right_and_routed(cluster: Cluster, tmp_path: Path) -> None
             until(lambda: db.get_placement("shop").state == "done", "the conversion", 200)
             check(1200)
 
-        with pytest.warns(QueryWarning, match="in parts"):
-            db.query("FOR n IN 1200..11200 INSERT {_key: CONCAT('t', n), owner: n % @m, at: n} IN tickets", m=_OWNERS)
+        db.query("FOR n IN 1200..11200 INSERT {_key: CONCAT('t', n), owner: n % @m, at: n} IN tickets", m=_OWNERS)
         check(11_201)
         verified = db.verify_index("tickets", "owner_at")
         assert (verified.sound, verified.copies.documents) == (True, 11_201)

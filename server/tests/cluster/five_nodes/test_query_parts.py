@@ -17,17 +17,19 @@ MOVE = "FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done RETURN NEW.n"
 TOUCH = "FOR j IN jobs FILTER j._key == @key UPDATE j WITH {hits: j.hits + 1} IN jobs RETURN j.n"
 
 
-def _rows(cluster: Cluster, node: int, query: str, **params: Any) -> list[Any]:
-    body = {"query": query, "params": params, "batch_size": ROWS, "options": {"max_runtime_ms": 180_000}}
+def _rows(cluster: Cluster, node: int, query: str, *, in_batches: bool = True, **params: Any) -> list[Any]:
+    options = {"max_runtime_ms": 180_000, "in_batches": in_batches}
+    body = {"query": query, "params": params, "batch_size": ROWS, "options": options}
     answer = cluster.ask(cluster.nodes[node], "POST", "/query/aql", json=body, timeout_s=240)
     assert answer.status_code == 200, answer.text
     return answer.json()["results"]
 
 
 @pytest.mark.slow
-def test_two_movers_and_an_updater_lose_and_repeat_nothing(cluster: Cluster) -> None:
+@pytest.mark.parametrize("in_batches", [False, True])
+def test_two_movers_and_an_updater_lose_and_repeat_nothing(cluster: Cluster, in_batches: bool) -> None:
     with ThreadPoolExecutor(2) as pool:
-        rows = partial(_rows, cluster)
+        rows = partial(_rows, cluster, in_batches=in_batches)
         rows(0, f"FOR n IN 1..{ROWS} INSERT {{_key: TO_STRING(n), n, hits: 0}} INTO jobs")
         movers, hits, random = [pool.submit(rows, node, MOVE) for node in (1, 2)], Counter(), Random(0)
         while not all(mover.done() for mover in movers):

@@ -17,7 +17,6 @@ def connect(cluster, node, timeout):
     return ThemisClient([node.endpoint], timeout=timeout, idempotency_keys=node in cluster.nodes[::2])
 
 
-@pytest.mark.filterwarnings("ignore:.*wrote in parts")
 @pytest.mark.parametrize(
     ("clients", "statements", "rows"), [(5, 10, 1), pytest.param(2, 1, 10_001, marks=pytest.mark.full)]
 )

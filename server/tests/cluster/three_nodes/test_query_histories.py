@@ -95,16 +95,17 @@ def test_requests_with_one_key_write_once_and_get_one_answer(endpoints: list[str
 def test_a_key_outlasts_a_crash_between_the_parts_of_a_query(fleet: Fleet) -> None:
     node = fleet.start()
     order = "INSERT {} INTO orders LET wait = SLEEP(@s) INSERT {of: MD5(NEW._rev)} INTO mails RETURN NEW._key"
-    first = ask(node.endpoint, order, "ended", params={"s": 0}).json()["results"]
+    batches = {"in_batches": True}
+    first = ask(node.endpoint, order, "ended", params={"s": 0}, options=batches).json()["results"]
     with ThreadPoolExecutor() as pool:
-        broken = pool.submit(ask, node.endpoint, order, "broken", params={"s": 1.5})
+        broken = pool.submit(ask, node.endpoint, order, "broken", params={"s": 1.5}, options=batches)
         until(lambda: ask(node.endpoint, "RETURN LENGTH(orders)").json()["results"] == [2], "the first write")
         node.kill()
         broken.exception()
     node.start()
 
-    assert ask(node.endpoint, order, "ended", params={"s": 0}).json()["results"] == first
-    assert ask(node.endpoint, order, "broken", params={"s": 1.5}).status_code == 200
+    assert ask(node.endpoint, order, "ended", params={"s": 0}, options=batches).json()["results"] == first
+    assert ask(node.endpoint, order, "broken", params={"s": 1.5}, options=batches).status_code == 200
     assert ask(node.endpoint, "RETURN [LENGTH(orders), LENGTH(mails)]").json()["results"] == [[2, 2]]
 
 

@@ -72,7 +72,8 @@ def test_a_detached_query_names_what_it_writes(root: Caller) -> None:
 @pytest.mark.slow
 def test_a_query_that_fails_halfway_names_what_it_wrote(root: Caller) -> None:
     root.query("INSERT {_key: 'k12000'} INTO half")
-    failed = root.query("FOR n IN 1..12000 INSERT {_key: CONCAT('k', n)} INTO half")
+    text = "FOR n IN 1..12000 INSERT {_key: CONCAT('k', n)} INTO half"
+    failed = root("POST", "/query/aql", {"query": text, "namespace": "shop", "options": {"in_batches": True}})
     assert failed.json().get("writes_executed"), failed.text
     assert _used(root, failed) == {"shop": {"error": outcome(failed), "written": "half"}}
 

@@ -295,7 +295,7 @@ def test_an_empty_foreign_namespace_looks_absent(tenants: Tenants) -> None:
 
 
 def test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user(tenants: Tenants) -> None:
-    # One writes nothing, and one is too large for a transaction, so that it records each batch before it writes.
+    # One writes nothing, and one needs a large transaction.
     texts = ("FOR d IN docs FILTER d.never REMOVE d IN docs", "FOR i IN 1..30000 INSERT {} INTO docs")
     other = _query("UPDATE 'named' WITH {} IN docs", "shop")
     for key, text in zip(("idle", "large"), texts, strict=True):

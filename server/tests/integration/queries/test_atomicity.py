@@ -48,16 +48,24 @@ def test_a_query_that_fails_times_out_or_is_stopped_writes_nothing(shop: Asking)
     assert shop.rows("RETURN [LENGTH(intact), 'never' IN COLLECTIONS()[*].name]") == [[1, False]]
 
 
-def test_beyond_the_size_limit_a_query_fails_or_writes_in_parts(shop: Asking) -> None:
+def test_beyond_a_small_transaction_a_query_is_atomic_unless_it_asks_for_batches(shop: Asking) -> None:
     with_unique_email(shop, "large")
     insert = "FOR n IN 1..20 INSERT {email: n < 20 ? n : 'ada', text: REPEAT('x', 500000)} INTO large"
-    assert "must be atomic" in shop.ask(insert, options=ATOMIC, expect="query_limit").json()["detail"]
+    for options in ({}, ATOMIC):
+        assert "writes_executed" not in shop.ask(insert, options=options, expect="unique_violation").json()
     assert shop.rows("RETURN LENGTH(large)") == [1]
     extra = shop.ask(f"{insert} OPTIONS {{ignoreErrors: true}}").json()["extra"]
-    assert [extra["stats"][f"writes_{name}"] for name in ("executed", "ignored", "in_parts")] == [19, 1, True]
-    assert [warning["code"] for warning in extra["warnings"]] == [32]
+    assert [extra["stats"].get(f"writes_{name}") for name in ("executed", "ignored", "in_parts")] == [19, 1, None]
+    assert extra["warnings"] == []
     again = "FOR n IN 101..120 INSERT {email: n < 120 ? n : 1, text: REPEAT('x', 500000)} INTO large"
-    assert shop.ask(again, expect="unique_violation").json()["writes_executed"] == 19
+    assert shop.ask(again, options={"in_batches": True}, expect="unique_violation").json()["writes_executed"] == 19
+
+
+def test_beyond_the_limit_a_query_is_refused_with_the_option_for_batches(shop: Asking) -> None:
+    problem = shop.ask("FOR n IN 0..1000000 INSERT {} INTO endless", expect="transaction_too_large").json()
+    assert (problem["limit"], "in_batches" in problem["detail"]) == (1_000_000, True)
+    assert shop.rows("RETURN 'endless' IN COLLECTIONS()[*].name") == [False]
+    shop.ask("INSERT {} INTO endless", options={"in_batches": True, **ATOMIC}, expect="invalid_body")
 
 
 def test_the_largest_update_commits_under_concurrent_writes(shop: Asking) -> None:

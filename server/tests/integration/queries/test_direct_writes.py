@@ -20,7 +20,8 @@ STATEMENTS = [
     "INSERT MERGE(doc, {_key: key}) INTO @@c OPTIONS @options RETURN NEW",
     "INSERT MERGE(doc, {_key: key}) INTO @@c OPTIONS @options",
     "UPDATE key WITH doc IN @@c OPTIONS @options",
-    "UPDATE MERGE(doc, {_key: key, _rev: rev}) IN @@c OPTIONS @options RETURN [NEW._id, NEW._rev, 1 / 0]",
+    "UPDATE MERGE(doc, {_key: key, _rev: rev}) IN @@c OPTIONS @options "
+    "RETURN [NEW._id, NEW._rev, WARN(doc.n == 2, 'other')]",
     "REPLACE {_key: key, _rev: rev} WITH doc IN @@c OPTIONS @options RETURN NEW",
     "REMOVE {_key: key, _rev: doc.n == 2 ? rev : '7'} IN @@c OPTIONS @options RETURN key",
 ]

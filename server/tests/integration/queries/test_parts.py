@@ -1,4 +1,4 @@
-"""A move that exceeds one transaction on a real node, and is interrupted."""
+"""A move that writes in batches on a real node, and is interrupted."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def test_an_interrupted_move_has_each_row_once_and_counts_its_writes(fleet: Flee
     shop = Asking(fleet.start(settings=SMALL_TRANSACTIONS))
     shop.ask(f"FOR n IN 1..{ROWS} INSERT {{n, text: REPEAT('x', 3000)}} INTO jobs")
     shop.ask("INSERT {n: 0} INTO done")
-    request = {"namespace": NAMESPACE, "query": MOVE, "query_id": "move"}
+    request = {"namespace": NAMESPACE, "query": MOVE, "query_id": "move", "options": {"in_batches": True}}
     with ThreadPoolExecutor(1) as pool:
         moving = pool.submit(Asking(shop.node).client.call, "queryAql", request)
         wait_for(lambda: shop.rows("RETURN LENGTH(done)") > [1], "the first part")

@@ -131,7 +131,11 @@ class Database(Shop):
         await self.build_indexes()
 
     async def query(self, text: str, params=None, *, writes_max=10_000, on_request=None, **options) -> QueryOutput:
-        """Run a query whose transactions hold `writes_max` documents. `on_request` is awaited before each request."""
+        """Run a query whose small transactions hold `writes_max` documents. `on_request` precedes each request.
+
+        With a lower limit than the product's, it has `in_batches` unless that is set.
+        """
+        options.setdefault("in_batches", writes_max < 10_000)
         data = data_service(self.node, self.node.gateway)
 
         async def serve(request: Request):

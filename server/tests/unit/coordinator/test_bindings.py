@@ -11,6 +11,7 @@ from server.tests.unit.inprocess import refused
 from themis_server.coordinator.workers.data_service import QueryDataService
 from themis_server.coordinator.writes import committer
 from themis_server.errors import ErrorCode
+from themis_server.gateway.transactions.large.transaction import LargeTransaction
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
 from themis_server.worker.protocol.messages import Gather
@@ -65,15 +66,31 @@ async def test_an_atomic_write_starts_again(race):
     assert (await race.rows("previous"), await race.rows("live")) == (LIVE, {"k0": {"n": 101}})
 
 
+async def test_a_large_write_starts_again_if_its_collection_is_renamed_while_it_stages(race, monkeypatch):
+    monkeypatch.setattr(committer, "WRITES_MAX", 4)
+    finish, pending = LargeTransaction.finish, [race.swap]
+
+    async def interrupted(large):
+        if pending:
+            await pending.pop()()
+            for collection in list(race.node.catalog.by_id.values()):
+                await race.node.gateway.pending_fences.complete(collection)
+        await finish(large)
+
+    monkeypatch.setattr(LargeTransaction, "finish", interrupted)
+    await race.run(INCREMENT)
+    assert (await race.rows("previous"), await race.rows("live")) == (LIVE, {"k0": {"n": 101}})
+
+
 async def test_a_write_in_parts_follows_a_rename_and_ends_at_a_truncate(race, monkeypatch):
     monkeypatch.setattr(committer, "WRITES_MAX", 8)
     between_parts = partial(race.before, CommitRequest, has_written=True)
     between_parts(race.swap)
-    await race.run(FILL)
+    await race.run(FILL, in_batches=True)
     assert await race.results("RETURN [LENGTH(previous), LENGTH(live)]") == [[2512, 1]]
 
     between_parts(race.truncate)
-    assert (await refused(race.run(FILL), ErrorCode.QUERY_FAILED)).fields["writes_executed"]
+    assert (await refused(race.run(FILL, in_batches=True), ErrorCode.QUERY_FAILED)).fields["writes_executed"]
     assert await race.rows("live") == {}
 
 
@@ -82,7 +99,9 @@ async def test_an_update_in_parts_changes_each_document_of_a_renamed_collection_
     await race.run(FILL)
     race.before(CommitRequest, race.swap, has_written=True)
     await race.run(
-        "FOR d IN live UPDATE d WITH {n: d.n + 1} IN live INSERT {of: d._id} INTO log", idempotency_key="key"
+        "FOR d IN live UPDATE d WITH {n: d.n + 1} IN live INSERT {of: d._id} INTO log",
+        idempotency_key="key",
+        in_batches=True,
     )
     total = sum(range(1, 13)) + sum(range(2, 2502))
     assert await race.results("RETURN [SUM(FOR d IN previous RETURN d.n), LENGTH(log)]") == [[total, 2512]]

@@ -115,8 +115,9 @@ async def by_key(db, step):
     await db.delete(step[1])
 
 
-async def by_large_delete(db, step):
+async def by_large_delete(db, step, writes_max=1000):
     with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("themis_server.gateway.transactions.large.transaction.LARGE_WRITES_MAX", writes_max)
         patch.setattr(ForeignKeyConstraint, "enforce", only_in_parts)
         await db.delete(step[1])
 
@@ -133,21 +134,23 @@ async def by_query(db, *steps):
     await db.query("FOR k IN @keys REMOVE k IN t", {"keys": [entity[2:] for _, entity in steps]})
 
 
-async def by_query_in_parts(db, *steps):
+async def by_large_query(db, *steps, in_batches):
     text = "LET a = (FOR i IN 1..31 INSERT {} INTO log) FOR k IN @keys REMOVE k IN t"
     params = {"keys": [entity[2:] for _, entity in steps]}
-    output = await db.query(text, params, writes_max=30, seed=len(await db.rows("log")))
-    assert output.execution.stats.writes_in_parts
+    output = await db.query(text, params, writes_max=30, in_batches=in_batches, seed=len(await db.rows("log")))
+    assert output.execution.stats.writes_in_parts == in_batches
 
 
 PATHS = {
     "key": (by_key, 1),
     "large": (by_large_delete, 1),
+    "job": (partial(by_large_delete, writes_max=0), 1),
     "simultaneous": (partial(commit, mode="simultaneous"), 2),
     "sequential": (commit, 2),
     "auto": (partial(commit, mode="auto"), 2),
     "query": (by_query, 2),
-    "parts": (by_query_in_parts, 3),
+    "parts": (partial(by_large_query, in_batches=True), 3),
+    "large query": (partial(by_large_query, in_batches=False), 3),
 }
 
 

@@ -30,7 +30,7 @@ async def db():
 async def test_an_atomic_query_computes_with_its_copy_of_a_committed_revision(db, source):
     (revision,) = (await db.query("RETURN DOCUMENT('t/orphan')._rev")).rows
 
-    assert (await db.query(f"{source} {COPY}", atomic=True)).rows == [[revision, revision[::-1]]]
+    assert (await db.query(f"{source} {COPY}")).rows == [[revision, revision[::-1]]]
 
 
 @pytest.mark.parametrize("writes_max", [100, 4])
@@ -38,7 +38,7 @@ async def test_a_copy_of_a_new_revision_is_not_its_placeholder(db, writes_max):
     """Release 0.5 returned the reversed placeholder."""
     text = f"FOR i IN 1..6 INSERT {{}} INTO t LET d = NEW {COPY}"
     with pytest.raises(UnsupportedError, match="needs a new _rev"):
-        await db.query(text, atomic=True)
+        await db.query(text)
 
     rows = (await db.query(text, writes_max=writes_max)).rows
 

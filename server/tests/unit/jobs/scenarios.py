@@ -200,6 +200,7 @@ class Cascade(Scenario):
     thresholds: ClassVar = {
         "gateway.transactions.transaction.WRITES_MAX": 8,
         "gateway.transactions.service._CHUNK_ITEMS": 8,
+        "gateway.transactions.large.transaction.LARGE_WRITES_MAX": 1,
     }
     rows: ClassVar = {key: {"team": "a"} for key in list(USERS)[:10]}
 

@@ -58,9 +58,8 @@ class LockstepWorker(ServedChannel):
     def _work(self, command):
         limits = msgspec.structs.replace(command.transaction_limits, writes_max=self._writes_max)
         try:
-            output = run_query(
-                command.text, NodeStore(self, "app", command.shards, lambda: None, transaction_limits=limits)
-            )
+            store = NodeStore(self, "app", command.shards, lambda: None, transaction_limits=limits)
+            output = run_query(command.text, store, in_batches=True)
         except RequestError as error:
             self._to_node.put(RequestFailure(error.code, error.detail, error.fields))
         except _KilledError:

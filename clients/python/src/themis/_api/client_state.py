@@ -66,6 +66,7 @@ class ClientState:
         max_runtime_ms: int | None = None,
         memory_limit: int | None = None,
         atomic: bool | None = None,
+        in_batches: bool | None = None,
         fail_on_warning: bool | None = None,
         max_warning_count: int | None = None,
         cache: bool | None = None,
@@ -91,7 +92,8 @@ class ClientState:
             stream: Whether rows are computed as they are fetched.
             max_runtime_ms: The query's execution time limit in milliseconds.
             memory_limit: The query's memory limit in bytes.
-            atomic: Whether a query too large for one transaction fails, instead of writing in parts.
+            atomic: Whether a query is strictly serializable.
+            in_batches: Whether a large query commits batch by batch. A failure leaves the earlier batches written.
             fail_on_warning: Whether a warning fails the query.
             max_warning_count: Maximum number of warnings reported.
             cache: Whether to use the result cache, which is valid until data that the query read changes.
@@ -111,6 +113,7 @@ class ClientState:
             "max_runtime_ms": max_runtime_ms,
             "memory_limit": memory_limit,
             "atomic": atomic,
+            "in_batches": in_batches,
             "fail_on_warning": fail_on_warning,
             "max_warning_count": max_warning_count,
             "cache": cache,

@@ -310,18 +310,28 @@ class DocumentCollection(Generic[DocumentT]):
         self,
         filter: Filter,
         *,
+        in_batches: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
         **operators: Unpack[UpdateOperators],
     ) -> int:
-        """Update the documents that match a filter, and return their number. An empty filter is an error."""
-        return self._run(self._queries(idempotency_key, timeout=timeout).update_where(filter, operators))
+        """Update the documents that match a filter, and return their number. An empty filter is an error.
+
+        It is atomic, up to a million documents. `in_batches` lifts the limit, but a failure leaves batches written.
+        """
+        queries = self._queries(idempotency_key, timeout=timeout)
+        return self._run(queries.update_where(filter, operators, in_batches=in_batches))
 
     def delete_where(
-        self, filter: Filter, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+        self,
+        filter: Filter,
+        *,
+        in_batches: bool = False,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
     ) -> int:
-        """Delete the documents that match a filter, and return their number. An empty filter is an error."""
-        return self._run(self._queries(idempotency_key, timeout=timeout).delete_where(filter))
+        """Delete the documents that match a filter, and return their number. It is otherwise like `update_where`."""
+        return self._run(self._queries(idempotency_key, timeout=timeout).delete_where(filter, in_batches=in_batches))
 
     def changes(self, **options: Unpack[FeedSettings]) -> ChangeFeed[DocumentT]:
         """Iterate over the changes from now on, or `since` a position: at least once, and in order for each key."""

@@ -131,6 +131,7 @@ class QuerySettings(ReadSettings, total=False):
     max_runtime_ms: int
     memory_limit: int
     atomic: bool
+    in_batches: bool
     fail_on_warning: bool
     max_warning_count: int
     cache: bool

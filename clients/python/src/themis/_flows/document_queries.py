@@ -170,13 +170,15 @@ class DocumentQueries:
         changes = self._changes(operators)
         return is_edge(self.codec.fields.paths({**changes.get("set", {}), **changes.get("set_on_insert", {})}))
 
-    def update_where(self, filter: Filter, operators: UpdateOperators) -> Flow[int]:
+    def update_where(self, filter: Filter, operators: UpdateOperators, *, in_batches: bool = False) -> Flow[int]:
         """Change the matching documents, and return their number."""
-        return int((yield from self._write("update_where", None, filter=filter, changes=self._changes(operators)))[0])
+        changes = self._changes(operators)
+        write = self._write("update_where", None, filter=filter, changes=changes, in_batches=in_batches or None)
+        return int((yield from write)[0])
 
-    def delete_where(self, filter: Filter) -> Flow[int]:
+    def delete_where(self, filter: Filter, *, in_batches: bool = False) -> Flow[int]:
         """Delete the matching documents, and return their number."""
-        return int((yield from self._write("delete_where", None, filter=filter))[0])
+        return int((yield from self._write("delete_where", None, filter=filter, in_batches=in_batches or None))[0])
 
     def _changes(self, operators: Mapping[str, Any]) -> dict[str, Any]:
         known = UpdateOperators.__annotations__

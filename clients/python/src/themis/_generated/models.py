@@ -889,7 +889,7 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Whether the rows came from the result cache."""
 
     writes_in_parts: bool | None = None
-    """Present and true if the query wrote in parts, not as one transaction. The first warning says why."""
+    """Present and true if the query wrote in batches, as `in_batches` allows, and not as one transaction."""
 
     spilled_bytes: int | None = None
     """The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory."""
@@ -1034,6 +1034,9 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     array_matching: ArrayMatching | None = None
     """How the filter and an object in `pull` match arrays. Default: elements."""
 
+    in_batches: bool | None = None
+    """For `update_where` and `delete_where`, as the option of a query. Default: false."""
+
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A number of a sequence."""
@@ -1096,8 +1099,11 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """The optimizer settings."""
 
     atomic: bool | None = None
-    """Whether the query is one strictly serializable transaction. One that is too large then fails with nothing
-    written, instead of writing in parts. Default: false.
+    """Whether the query is one strictly serializable transaction. Default: false."""
+
+    in_batches: bool | None = None
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
+    leaves the earlier batches written. Default: false.
     """
 
 
@@ -1408,7 +1414,7 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The foreign keys that refer to it; missing if there are none."""
 
     pending_deletes: list[PendingDelete] | None = None
-    """Its documents that are being deleted in parts because of their cascades; missing if there are none."""
+    """Its documents that are being deleted in batches because of their cascades; missing if there are none."""
 
 
 class CollectionOptionsChange(
@@ -3240,6 +3246,11 @@ class DetachedQueryOptions(
 
     atomic: bool | None = None
     """Whether the query is one strictly serializable transaction. Default: false."""
+
+    in_batches: bool | None = None
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
+    leaves the earlier batches written. Default: false.
+    """
 
 
 class DetachedQueryRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -37,6 +37,8 @@ class AqlRunner:
     def __init__(self, client: ThemisClient, history: History, migration: Migration, report: Report) -> None:
         self._client = client
         self._queries = client.with_options(timeout=WAIT_S, max_runtime_ms=WAIT_S * 1000)
+        if _NO_TRANSACTION.search(migration.text):
+            self._queries = self._queries.with_options(in_batches=True)
         self._history = history
         self._migration = migration
         self._report = report
@@ -63,7 +65,7 @@ class AqlRunner:
         try:
             rows = self._queries.run_script(script.text, migration_record=record)
         except ApiError as error:
-            if error.code == "transaction_too_large" or (error.code == "query_limit" and "be atomic" in error.detail):
+            if error.code == "transaction_too_large":
                 return False
             outcome = "Run the command again." if error.outcome_unknown else "Nothing of this file was written."
             if error.code in ("query_limit", "query_unsupported"):
@@ -128,9 +130,10 @@ class AqlRunner:
                 self._history.save(before)
             else:
                 self._history.remove(before.number)
-            raise self._failure(
-                statement, error, "This statement wrote nothing; the next run begins with it."
-            ) from error
+            outcome = "This statement wrote nothing; the next run begins with it."
+            if "in_batches" in str(error) and not _NO_TRANSACTION.search(self._migration.text):
+                outcome += f" To run it in batches, add the line: {_MARKER}"
+            raise self._failure(statement, error, outcome) from error
         self._history.save(replace(before, completed=self._checksums(position + 1)))
         self._warn(place, rows.warnings)
 

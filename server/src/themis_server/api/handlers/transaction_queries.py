@@ -14,7 +14,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, decode_body
 from themis_server.api.handlers.documents import DocumentHandlers
 from themis_server.api.handlers.query import QueryHandlers
-from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.query_requests import QueryRequestParser, batches_refused
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.api.transaction_operations import located, parse_operations
@@ -71,6 +71,8 @@ class TransactionQueryHandlers:
         raw, key = await call.body(), call.idempotency_key()
         request = await self._queries.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=None))
         call.use_for_query(request.namespace)
+        if request.in_batches:
+            raise batches_refused("a script")
         request = replace(
             request,
             is_script=True,
@@ -115,6 +117,8 @@ class TransactionQueryHandlers:
             else:
                 statement, request = (documents.parser.read if body.read else documents.parser.write)(raw, None)
                 respond = partial(documents.respond, statement)
+            if request.in_batches:
+                raise batches_refused("a transaction")
         except ThemisServerError as error:
             raise (located(error, f"/{given[0]}") if error.code == ErrorCode.INVALID_BODY else error) from None
         return replace(request, principal=call.principal, consistency=STRONG, atomic=False), respond

@@ -39,7 +39,7 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.statemachine.committed_intents import with_committed
+from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
 from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
@@ -117,6 +117,7 @@ class _View:
         self.indexes = IndexReader(self.rows, self.groups)
         self.collections: set[int] = set()
         """Those that may be read in it."""
+        self.unsettled = frozenset[int]()
         self.used: set[int] = set()
         """Those that were read in it."""
         self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
@@ -130,7 +131,9 @@ class _View:
 
     def show_committed(self) -> None:
         """Complete the transactions that are half resolved."""
-        rows, self.may_be_torn = with_committed(self.rows, self.read.intent_floors()), False
+        floors = self.read.intent_floors()
+        self.unsettled = unsettled_collections(self.rows, floors)
+        rows, self.may_be_torn = with_committed(self.rows, floors), False
         if rows is not self.rows:
             self.rows, self.indexes, self.is_overlaid = rows, IndexReader(rows, self.groups), True
 
@@ -210,6 +213,8 @@ class InlineStore(msgspec.Struct, eq=False):
                 and view.read.may_have_intents(collection.id, uuids)
             ):
                 view.show_committed()
+            if collection.id in view.unsettled:
+                raise NeedsWorker
             if not (uuids and view.read.intents):
                 view.collections.add(collection.id)
         return view

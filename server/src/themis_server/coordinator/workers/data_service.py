@@ -40,7 +40,7 @@ from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.commit.constraints import Child, Constraints, Requirements
-from themis_server.query.commit.message import Atomicity
+from themis_server.query.commit.message import Atomicity, LargeStep
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
@@ -73,6 +73,7 @@ from themis_server.worker.protocol.messages import (
     ReadPage,
     ReadPoints,
     Reply,
+    ReportFracture,
     Request,
     ReserveSpill,
     Ring,
@@ -229,7 +230,7 @@ class QueryDataService:
         self.transaction = Committer(
             services.gateway, services.check_document, reads.context, unlocked, is_serializable=request.validates_reads
         )
-        self.transaction.on_cascade = self._earn_time
+        self.transaction.on_progress = self._earn_time
         self._held: HeldLocks | None = None
         self._is_closed = False
         self._children: AsyncIterator[list[Child]] | None = None
@@ -244,6 +245,7 @@ class QueryDataService:
             OpenSnapshot: self._open_snapshot,
             ValidateSnapshot: self._validate_snapshot,
             StampView: self._stamp_view,
+            ReportFracture: self._fail_fractured,
             OpenFallbackSnapshot: self._open_fallback,
             FindRing: self._find_ring,
             WatchCollections: self.columns.watch,
@@ -446,7 +448,8 @@ class QueryDataService:
         local_state = self._services.local_state
         local_state.flush_if_large()
         self._index_marks = self._services.search_indexes.marks()
-        await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s)
+        large = None if self._stamps_all else self._found
+        await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s, large)
         await self.columns.prepare_snapshot()
         return self._snapshot_info()
 
@@ -483,6 +486,10 @@ class QueryDataService:
         self._has_view = True
         reads.provenance.stamps += request.stamps
         return True
+
+    async def _fail_fractured(self, _: ReportFracture) -> None:
+        self.is_fractured = True
+        raise failures.fractured()
 
     async def _open_fallback(self, _: OpenFallbackSnapshot) -> tuple[int, ...] | None:
         """A snapshot needs a leader. Weak reads must not, and a node with failing storage must go on serving reads."""
@@ -642,8 +649,12 @@ class QueryDataService:
             if request.atomicity is not Atomicity.ALL:
                 return await self.transaction.stream(request, self.reads.provenance, self._record_written)
             result = await self.transaction.commit(request, self.reads.provenance)
-            if result.status is CommitStatus.COMMITTED and not request.is_dry_run:
+            if result.status is not CommitStatus.COMMITTED or request.is_dry_run:
+                return result
+            if request.step is LargeStep.NONE:
                 self._record_written(sum([write.op != WriteOp.CHECK for write in request.writes]))
+            elif request.step is LargeStep.COMMIT:
+                self._record_written(self.transaction.staged)
             return result
 
 

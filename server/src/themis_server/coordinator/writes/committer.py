@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from functools import partial
 from operator import attrgetter
 from typing import Final
@@ -15,6 +16,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.coordinator.writes.query_record import QueryRecord
 from themis_server.coordinator.writes.unlocked_reads import UnlockedReadValidator
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.gateway import features
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.quotas.growth import size_of_write
@@ -23,14 +25,15 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.large.transaction import LargeTransaction, RefusedItemsError
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Item
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, ItemFailure
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.metadata.catalog import catalog
-from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.message import Atomicity, Commit, LargeStep
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import Changes
 from themis_server.query.errors import Number, Refusal
@@ -45,6 +48,7 @@ from themis_server.query.store import (
 )
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.storage.placement import placement_key
 from themis_server.worker.protocol.write_messages import (
     ChangesRequest,
     DocumentLock,
@@ -110,8 +114,12 @@ class Committer:
         self.is_in_doubt = False
         """Whether a commit is under way, or its outcome is unknown."""
         self.is_committed = False
-        self.on_cascade: Callable[[int], None] = lambda documents: None
-        """Told of the progress of a large delete that the query waits for."""
+        self.on_progress: Callable[[int], None] = lambda documents: None
+        """Told of the progress of a large transaction, or of a large delete that the query waits for."""
+        self._large: LargeTransaction | None = None
+        """The latest attempt."""
+        self.staged = 0
+        """How many documents the query has asked that attempt to write."""
 
     def limits(self, row_bytes_max: int) -> TransactionLimits:
         """Return what one transaction may hold."""
@@ -122,6 +130,8 @@ class Committer:
         """Release the reservation, and start no further commit."""
         self._is_closed = True
         self.contender.release()
+        if self._large is not None:
+            self._large.cancel()
 
     def _bounded_context(self) -> RequestContext:
         """Return the context with the query's deadline."""
@@ -200,6 +210,8 @@ class Committer:
         """
         try:
             await self._check_documents(request.writes)
+            if request.step is not LargeStep.NONE:
+                return await self._large_step(request, provenance)
             used = set(map(_collection_of, request.writes))
             creates = any([not self._exists(request.collections[number]) for number in used if number <= 0])
             if creates or request.is_dry_run:  # a commit that fails must leave no new collection behind
@@ -208,7 +220,8 @@ class Committer:
                     return result
             return await self._commit(request, provenance)
         except ThemisServerError as error:
-            if error.code not in _RETRIED:
+            is_final = request.step is not LargeStep.NONE and error.code == ErrorCode.TRANSACTION_TOO_LARGE
+            if is_final or error.code not in _RETRIED:
                 raise
             return CommitResult(_RETRIED[error.code])
         finally:
@@ -229,9 +242,90 @@ class Committer:
                 return CommitResult(CommitStatus.CONFLICT) if result is None else _result([result])
         return _result(results)
 
+    async def _large_step(self, request: Commit, provenance: Provenance) -> CommitResult:
+        if request.step is LargeStep.OPEN:
+            return await self._open_large(request)
+        assert self._large is not None
+        is_over = True
+        try:
+            if request.step is LargeStep.COMMIT:
+                return await self._commit_large(self._large, request, provenance)
+            if request.step is LargeStep.ABORT:
+                return CommitResult(CommitStatus.COMMITTED)
+            items = await self._items(request)
+            if request.is_observed and self._misses_defaults(items):
+                return CommitResult(CommitStatus.SCHEMA_CHANGED)
+            updates = frozenset([items[at].entity_key for at in request.updates])
+            outcomes = await self._large.add(items, updates, has_deletes=request.has_deletes)
+            self.staged, is_over = self.staged + sum([write.op != WriteOp.CHECK for write in request.writes]), False
+            return CommitResult(CommitStatus.COMMITTED, _versions(outcomes))
+        except RefusedItemsError as refused:
+            return _failure(refused.failures)
+        finally:
+            if is_over:
+                self._large.cancel()
+
+    async def _open_large(self, request: Commit) -> CommitResult:
+        features.require(features.Feature.LARGE_TRANSACTIONS, self._gateway.routing.topology.current)
+        # Existing collections first, so that none is created if one of them is gone.
+        numbers = sorted(request.collections, reverse=True)
+        written = [(await self.resolve(request.collections[number])).collection.id for number in numbers]
+        anchor = placement_key(written[0], bytes(16))
+        if self.record is not None and request.receipt is not None:
+            self.record.require_current(writes=True)
+            anchor = self.record.identity(request.receipt.fingerprint).anchor
+        self._require_running()
+        priority = b"" if self._large is None else self._large.priority
+        self._large, self.staged = LargeTransaction(self._gateway.large, self._context, anchor, priority), 0
+        self._large.on_progress = self.on_progress
+        await self._large.open(written, request.locked)
+        return CommitResult(CommitStatus.COMMITTED)
+
+    async def _commit_large(self, large: LargeTransaction, request: Commit, provenance: Provenance) -> CommitResult:
+        if request.reads:
+            _refuse_written_series(large.written, request.reads)
+        await large.finish()
+        options = self._with_receipt(
+            Options(reads=await self._read_set(request.reads) if request.reads else None), request
+        )
+        self._require_running()
+        if self.record is not None:
+            self.record.require_current(writes=True)
+        with self._committing():
+            self.is_committed = await large.commit(options, provenance)
+        return CommitResult(CommitStatus.COMMITTED if self.is_committed else CommitStatus.REPLAYED)
+
+    def _require_running(self) -> None:
+        if self._is_closed or (self.time_limit is not None and self.time_limit.expired()):
+            raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
+
+    def _with_receipt(self, options: Options, request: Commit) -> Options:
+        if (receipt := request.receipt) is None:
+            return options
+        assert self.record is not None
+        identity, value = self.record.identity(receipt.fingerprint), self.record.stamped(receipt.value)
+        return options._replace(identity=identity, value=value, pool=self.record.pool)
+
+    @contextmanager
+    def _committing(self) -> Iterator[None]:
+        """Suspend the time limit, for good if the block sets `is_committed`."""
+        when = None if self.time_limit is None else self.time_limit.when()
+        self._set_time_limit(None)
+        self.is_in_doubt = True
+        try:
+            yield
+        except (ThemisServerError, RefusedItemsError) as error:
+            self.is_in_doubt = isinstance(error, ThemisServerError) and error.code == ErrorCode.OUTCOME_UNKNOWN
+            raise
+        else:
+            self.is_in_doubt = False
+        finally:
+            if not self.is_committed:
+                self._set_time_limit(when)
+
     def _keeps_waiting(self, documents: int) -> bool:
         if not self._is_closed:
-            self.on_cascade(documents)
+            self.on_progress(documents)
         return not self._is_closed
 
     async def _dry_run(self, request: Commit, provenance: Provenance) -> CommitResult:
@@ -271,12 +365,12 @@ class Committer:
         return True
 
     async def _run(self, request: Commit, items: Sequence[Item], provenance: Provenance) -> Report:
-        if request.reads and (series := {one.id for one in request.reads.points}):
-            _refuse_written_series(items, series)
+        if request.reads and request.reads.points:
+            _refuse_written_series(
+                {one.write.collection for one in items if one.write.op != WriteOp.CHECK}, request.reads
+            )
         reads = await self._read_set(request.reads) if request.reads else None
-        time_limit, receipt = self.time_limit, request.receipt
-        if self._is_closed or (time_limit is not None and time_limit.expired()):
-            raise ThemisServerError(ErrorCode.QUERY_STOPPED, "the query ended before its commit")
+        self._require_running()
         options = Options(
             keeps_schemas=request.is_observed,
             updates=frozenset([items[at].entity_key for at in request.updates]),
@@ -288,35 +382,19 @@ class Committer:
         )
         if self.record is not None:
             self.record.require_current(writes=bool(items) and not request.is_dry_run)
-        if receipt is not None:
-            assert self.record is not None
-            identity = self.record.identity(receipt.fingerprint)
-            options = options._replace(
-                identity=identity, value=self.record.stamped(receipt.value), pool=self.record.pool
-            )
-        context, when = self._bounded_context(), None if time_limit is None else time_limit.when()
-        if request.is_dry_run or not (items or receipt):
+        options, context = self._with_receipt(options, request), self._bounded_context()
+        if request.is_dry_run or not (items or request.receipt):
             return await self._service.run(context, items, options, provenance)
         if request.is_part:
             options = options._replace(idempotency_key=request.key or self._part_key())
             report = await self._service.run(context, items, options, provenance)
             return msgspec.structs.replace(report, replayed=False)  # only this very part can have used the key
-        self._set_time_limit(None)
-        self.is_in_doubt = True
-        try:
+        with self._committing():
             report = await self._service.run(context, items, options, provenance)
-        except ThemisServerError as error:
-            self.is_in_doubt = error.code == ErrorCode.OUTCOME_UNKNOWN
-            raise
-        else:
-            self.is_in_doubt = False
             if report.replayed and items and report.value == options.value:  # its own attempt, whose answer was lost
                 report = msgspec.structs.replace(report, replayed=False, items=items)
             self.is_committed = not report.replayed and (report.is_success or all(map(_has_succeeded, report.results)))
-            return report
-        finally:
-            if not self.is_committed:
-                self._set_time_limit(when)
+        return report
 
     async def stream(self, request: Commit, provenance: Provenance, on_written: Callable[[int], None]) -> CommitResult:
         """Commit a part whose writes may fail separately. `on_written` gets their number, also before an error."""
@@ -416,13 +494,12 @@ class Committer:
             self.time_limit.reschedule(when)
 
 
-def _refuse_written_series(items: Sequence[Item], series: Container[int]) -> None:
+def _refuse_written_series(written: Container[int], reads: StatementReads) -> None:
     """Reading their points again would wait for the commit's own intents."""
-    for item in items:
-        handle, write = item.handle, item.write
-        if write.op != WriteOp.CHECK and handle.collection.id in series:
+    for read in reads.points:
+        if read.id in written:
             detail = (
-                f"an atomic query cannot validate POINTS() of {handle.collection.name}, which it also writes; "
+                f"an atomic query cannot validate POINTS() of {read.name}, which it also writes; "
                 "read the points in a query of their own, or add OPTIONS {allowPhantoms: true}"
             )
             raise ThemisServerError(ErrorCode.QUERY_UNSUPPORTED, detail)
@@ -472,18 +549,26 @@ def _versions(outcomes: Iterable[Outcome]) -> list[int]:
 
 
 def _result(results: Sequence[Applied | ThemisServerError]) -> CommitResult:
-    """Translate results. A conflict comes first, since any other failure may be due to the outdated read."""
-    outcomes = {at: result.outcome for at, result in enumerate(results) if isinstance(result, Applied)}
-    if changed := [at for at, outcome in outcomes.items() if is_conflict(outcome)]:
+    failures = {
+        at: one.outcome if isinstance(one, Applied) else one
+        for at, one in enumerate(results)
+        if not _has_succeeded(one)
+    }
+    if failures:
+        return _failure(failures)
+    return CommitResult(CommitStatus.COMMITTED, _versions([one.outcome for one in results if isinstance(one, Applied)]))
+
+
+def _failure(failures: Mapping[int, ItemFailure]) -> CommitResult:
+    """Translate failures. A conflict comes first, since any other may be due to the outdated read."""
+    if changed := [at for at, one in failures.items() if isinstance(one, Outcome) and is_conflict(one)]:
         return CommitResult(CommitStatus.CONFLICT, changed=changed)
     refusals = {}
-    for at, result in enumerate(results):
-        if isinstance(result, ThemisServerError):
-            if (refusal := _refusal_of(result)) is None:
-                raise result
+    for at, failure in sorted(failures.items()):
+        if isinstance(failure, ThemisServerError):
+            if (refusal := _refusal_of(failure)) is None:
+                raise failure
             refusals[at] = refusal
-    if refusals:
-        return CommitResult(CommitStatus.REFUSED, refusals=refusals)
-    if not all(map(_has_succeeded, results)):  # only a cascade can fail otherwise
+    if not refusals:  # only a cascade can fail otherwise
         raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "a foreign key would make a document too large")
-    return CommitResult(CommitStatus.COMMITTED, _versions(outcomes.values()))
+    return CommitResult(CommitStatus.REFUSED, refusals=refusals)

@@ -56,7 +56,6 @@ class WriteLimits:
     atomic_bytes_max: int
     """The largest command, for writes that must not be split."""
     caller_keys_max: int = Idempotency().records_max
-    allows_large_cascades: bool = True
 
     def pool(self, pool_id: bytes) -> Pool:
         """Return a pool of idempotency records with its limit."""

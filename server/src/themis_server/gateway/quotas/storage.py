@@ -100,6 +100,8 @@ class StorageQuotas:
         async with AsyncExitStack() as stack:
             for name in sorted({*by_namespace, *point_bytes} & self.limits.keys()):
                 await stack.enter_async_context(self._reserve(name, point_bytes[name], by_namespace.get(name, ())))
+            for owned in by_namespace.values():  # a large transaction keeps the room of each piece until it ends
+                owned.clear()
             yield
 
     def admit_definition(

@@ -97,8 +97,8 @@ class LocalRead(msgspec.Struct, frozen=True):
         known = [one for _, _, intents in self.intents for one in intents if collection in one.collections]
         if known and uuids:
             wanted = [collection.to_bytes(4) + uuid for uuid in uuids]
-            known = [one for one in known if not one.written.isdisjoint(wanted)]
-        return any([one.written for one in known]) or self.guard.has_passed(self.applied)
+            known = [one for one in known if one.may_write(wanted)]
+        return any([one.written or one.is_sealed for one in known]) or self.guard.has_passed(self.applied)
 
     def stamps(self, collections: Set[int]) -> list[ReadStamp] | None:
         """Return the stamps of a view that was taken since; None if only the view itself can tell them."""
@@ -114,7 +114,7 @@ class LocalRead(msgspec.Struct, frozen=True):
 
     def intent_floors(self) -> dict[int, int]:
         """Return the lowest version that such an intent can have, for the shards that may have one."""
-        known = {shard_id: [one.version for one in intents if one.written] for shard_id, _, intents in self.intents}
+        known = {shard_id: [one.version for one in intents if one.writes] for shard_id, _, intents in self.intents}
         return {
             replica.group: floor
             for replica, applied in zip(self.guard.replicas, self.applied, strict=True)
@@ -263,9 +263,10 @@ class ReadSession(msgspec.Struct, eq=False):
             if not (is_fresh := self._is_fresh(guard)):
                 if speculative is None or not self._may_speculate(shard_id):
                     return None
-            elif replica.view.intents and shard_id not in self._awaited_intents:
+            elif replica.view.intents:
                 need = self._local_need(shard_id)._replace(entity_keys=number.to_bytes(4) + uuid)
-                if blocking_intents(replica.view.intents, need):
+                blocking = blocking_intents(replica.view.intents, need)
+                if any([one.is_large or shard_id not in self._awaited_intents for one in blocking]):
                     return None
             before = replica.capture_start() if is_fresh and self.reads_several else None
             try:
@@ -377,23 +378,28 @@ class ReadSession(msgspec.Struct, eq=False):
         if self.slot is not None and not self.covers(collection.id):
             return False
         for shard_id, need, intents in read.intents:
-            is_awaited = shard_id in self._awaited_intents
             wanted = b"".join([collection.id.to_bytes(4) + uuid for uuid in uuids])
-            if not is_awaited and blocking_intents(
-                intents, need._replace(collections=(collection.id,), entity_keys=wanted)
-            ):
+            blocking = blocking_intents(intents, need._replace(collections=(collection.id,), entity_keys=wanted))
+            if any([one.is_large for one in blocking]):
+                return False
+            if blocking and shard_id not in self._awaited_intents:
                 raise BarrierRequired
         # This node's catalog may not have seen a drop yet.
         return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in read.guard.replicas]))
 
-    async def await_local_barriers(self, local_state: LocalState, shards: Container[int], timeout_s: float) -> int:
-        """Wait until this node's replicas of some shards are fresh enough to be read; return how many are."""
+    async def await_local_barriers(
+        self, local_state: LocalState, shards: Container[int], timeout_s: float, large: Set[int] | None = frozenset()
+    ) -> int:
+        """Wait until this node's replicas of some shards are fresh enough to be read; return how many are.
+
+        `large` is as in `ReadRequirement`.
+        """
         routing = self._shards.routing
         wanted = [
             (
                 replica,
                 requirement_for(place.shard_id, self.consistency(place.shard_id))._replace(
-                    ranges_since=place.ranges_since
+                    ranges_since=place.ranges_since, large=large
                 ),
             )
             for place in self.placements()

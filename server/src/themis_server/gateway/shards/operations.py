@@ -202,7 +202,13 @@ class Shards:
         return Entity(read.values[0], served_by(job, read), dropped, read.dependencies)
 
     async def read_many(
-        self, wanted: Mapping[str, bytes], consistency: Consistency, bytes_max: int, *, probes: bool = False
+        self,
+        wanted: Mapping[str, bytes],
+        consistency: Consistency,
+        bytes_max: int,
+        *,
+        probes: bool = False,
+        staged_by: bytes = b"",
     ) -> dict[str, ShardValues]:
         """Read entities of several shards concurrently, with few requests to each node, even if they move meanwhile.
 
@@ -211,6 +217,7 @@ class Shards:
             consistency: the level and the session.
             bytes_max: reading stops once the values total this many bytes.
             probes: ask these very shards, whether or not they own the keys.
+            staged_by: see `ReadPart`.
         """
         consistency = session.for_shards(consistency, wanted, self._replicas.version)
         fetched = {shard_id: ShardValues() for shard_id in wanted}
@@ -222,7 +229,7 @@ class Shards:
         for (level, max_lag_ms), shard_ids in by_need.items():
             left = {shard_id: wanted[shard_id] for shard_id in shard_ids}
             while left:
-                jobs = [self._read_job(shard_id, places, consistency, not probes) for shard_id, places in left.items()]
+                jobs = [self._read_job(one, places, consistency, not probes, staged_by) for one, places in left.items()]
                 for job in jobs if probes else ():
                     job.place = job.place._replace(ranges_since=0)
                 operation = Operation(
@@ -239,7 +246,7 @@ class Shards:
                     shard_id = job.place.shard_id
                     result = fetched[shard_id]
                     if rerouting.has_moved(job.error):
-                        bytes_left -= await self._read_moved(job.part.entity_keys, result, bytes_left)
+                        bytes_left -= await self._read_moved(job.part, result, bytes_left)
                         continue
                     if job.error is not None:
                         result.error = job.error
@@ -257,13 +264,15 @@ class Shards:
                         left[shard_id] = rest
         return fetched
 
-    async def _read_moved(self, entity_keys: bytes, result: ShardValues, bytes_max: int) -> int:
+    async def _read_moved(self, moved: ReadPart, result: ShardValues, bytes_max: int) -> int:
         """Read entities from their current owners and append them to `result`; return their size."""
+        entity_keys = moved.entity_keys
         owners = [self._owner(key) for key in rerouting.split(entity_keys, ENTITY_KEY_BYTES)]
         wanted: dict[str, list[bytes]] = {}
         for owner, key in zip(owners, rerouting.split(entity_keys, ENTITY_KEY_BYTES), strict=True):
             wanted.setdefault(owner, []).append(key)
-        fetched = await self.read_many({owner: b"".join(keys) for owner, keys in wanted.items()}, STRONG, bytes_max)
+        places = {owner: b"".join(keys) for owner, keys in wanted.items()}
+        fetched = await self.read_many(places, STRONG, bytes_max, staged_by=moved.staged_by)
         result.dropped.update(*[part.dropped for part in fetched.values()])
         result.dependencies += tuple([one for part in fetched.values() for one in part.dependencies])
         if served := [part.served for part in (result, *fetched.values()) if part.served is not None]:
@@ -284,10 +293,10 @@ class Shards:
         return bool(job.place.ranges_since) and any(self._owner(key) != job.place.shard_id for key in keys)
 
     def _read_job(
-        self, shard_id: str, places: bytes, consistency: Consistency, is_stamped: bool
+        self, shard_id: str, places: bytes, consistency: Consistency, is_stamped: bool, staged_by: bytes = b""
     ) -> Job[ReadPart, ReadResult]:
         place = self.routing.placement_for(consistency, shard_id)
-        return Job(place, ReadPart(place.group, consistency.session.get(shard_id, 0), places, is_stamped))
+        return Job(place, ReadPart(place.group, consistency.session.get(shard_id, 0), places, is_stamped, staged_by))
 
     # Writing
 

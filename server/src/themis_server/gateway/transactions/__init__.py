@@ -19,6 +19,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     tokens         the opaque texts that clients keep between requests
     records        small replicated records with compare-and-swap
     recovery       the background jobs that resolve abandoned intents and delete old records
+    large/         transactions that exceed one log entry
     unique/        unique indexes
     global_indexes/  global indexes
     dropped_indexes  orders writes after the drop of either

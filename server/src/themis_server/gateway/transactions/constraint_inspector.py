@@ -59,13 +59,12 @@ class ConstraintInspector:
     def cached_constraints(self, collections: Sequence[int]) -> list[Constraints]:
         """Like `constraints`, for a caller that knows the node's catalog to be current."""
         keys, found = self._catalog.foreign_keys, []
-        has_large = self._service.limits.allows_large_cascades
         for number in collections:
             collection = self._catalog.by_id.get(number)
             fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))
             fields += [key.fields for key in keys.by_child.get(number, ())]
             is_parent, is_recursive = number in keys.by_parent, self._is_recursive(number)
-            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX, has_large))
+            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX))
         return found
 
     def _is_recursive(self, collection: int) -> bool:

@@ -16,13 +16,14 @@ from collections.abc import Generator, Iterable, Mapping
 from enum import Enum, auto
 from typing import Final, TypeVar
 
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout, outcome_unknown
 from themis_server.statemachine.command import (
     Commit,
     Prepare,
     Push,
     Receipt,
     Resolve,
+    Stage,
     StepResult,
     StepStatus,
     TransactionCommand,
@@ -39,6 +40,12 @@ Exchange = Generator[Mapping[int, TransactionCommand], Mapping[int, Reply], T]
 
 _UNDECIDED: Final = (ErrorCode.OUTCOME_UNKNOWN, ErrorCode.LOCK_TIMEOUT)
 """After these errors a `Commit` may have reached the home shard without leaving a record."""
+
+
+_STAGE_TRIES: Final = 100
+"""A try waits at least 5 ms for a lock, and 0.1 s for that of a younger transaction."""
+_RECOVERED_PIECES: Final = 32
+"""Of a large intent in one round, during which other intents are not recovered."""
 
 
 class Phase(Enum):
@@ -112,6 +119,43 @@ class Coordinator:
                 self.phase = Phase.ABORTED
         return replies
 
+    def stage(
+        self,
+        write_sets: Mapping[int, WriteSet],
+        *,
+        exclusive: bool = False,
+        collections: tuple[int, ...] = (),
+        locked: tuple[int, ...] = (),
+        seals: bool = False,
+    ) -> Exchange[Mapping[int, Reply]]:
+        """Like `prepare`, for a step of a large transaction. It is sent again while smaller or younger ones block it.
+
+        The arguments are those of `Stage`.
+        """
+        assert self.phase is Phase.ACTIVE
+        holds_locks = bool(self._participants) or len(write_sets) > 1
+        self._participants |= write_sets.keys()
+        self._steps += 1
+        head = self.transaction, self._steps, self.home, self.priority, self.lease_ms
+        due = {
+            shard: Stage(*head, writes, exclusive, holds_locks, collections=collections, locked=locked, seals=seals)
+            for shard, writes in write_sets.items()
+        }
+        replies: dict[int, Reply] = {}
+        for _ in range(_STAGE_TRIES):
+            replies |= yield due
+            if not (due := {shard: one for shard, one in due.items() if _may_repeat(replies[shard], holds_locks)}):
+                break
+        for shard, reply in replies.items():
+            if isinstance(reply, StepResult) and reply.status == StepStatus.PREPARED:
+                # Whoever learns of the commit must know the version from which a shard has the whole intent.
+                sealed = [(shard, reply.version)] if seals else []
+                self._intents += [one for one in (*reply.intents, *sealed) if one not in self._intents]
+                self._versions = tuple((dict(self._versions) | {shard: reply.version}).items())
+            else:
+                self.phase = Phase.ABORTED
+        return replies
+
     def commit(self, write_set: WriteSet, receipt: Receipt | None) -> Exchange[Reply]:
         """Commit with the home shard's writes. Return its reply, or outcome_unknown if the decision cannot be had."""
         assert self.phase is Phase.ACTIVE
@@ -153,6 +197,11 @@ class Coordinator:
         return {shard: _resolve(self.transaction, shard, committed, versions) for shard in participants}
 
     @property
+    def participants(self) -> list[int]:
+        """The shards that may hold an intent."""
+        return sorted(self._participants)
+
+    @property
     def has_participants(self) -> bool:
         """Whether any shard may hold an intent, which names the home shard."""
         return bool(self._participants)
@@ -176,8 +225,22 @@ def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:
         return False
     committed = decision.intents if decision.status == StepStatus.COMMITTED else ()
     versions = (*committed, (intent.home, decision.version))  # a session that has an intent waits for it
-    resolved = (yield {shard: _resolve(intent.transaction, shard, committed, versions)})[shard]
-    return isinstance(resolved, StepResult)
+    for _ in range(_RECOVERED_PIECES):
+        if not is_unfinished(
+            resolved := (yield {shard: _resolve(intent.transaction, shard, committed, versions)})[shard]
+        ):
+            return isinstance(resolved, StepResult)
+    return False
+
+
+def is_unfinished(reply: Reply) -> bool:
+    """Whether a `Resolve` has applied a piece of a large intent, and must be sent again."""
+    return isinstance(reply, StepResult) and reply.status == StepStatus.PENDING
+
+
+def _may_repeat(reply: Reply, holds_locks: bool) -> bool:
+    is_blocked = isinstance(reply, ThemisServerError) and reply.code == ErrorCode.LOCK_TIMEOUT
+    return is_blocked and not (holds_locks and is_reservation_timeout(reply))
 
 
 def abort_orphan(shard: int, intent: Intent) -> Exchange[bool]:

@@ -117,11 +117,11 @@ class Options(NamedTuple):
     """Of the record under an `identity`, unless there is a key."""
 
 
-DeleteInParts = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
+LargeDelete = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
 """See `cascades.manager.CascadeManager.delete`."""
 
 
-class _Recorded(msgspec.Struct, array_like=True, frozen=True):
+class Recorded(msgspec.Struct, array_like=True, frozen=True):
     """The value of a receipt. Stored: fields are only ever appended."""
 
     session: dict[str, int] = {}
@@ -130,12 +130,12 @@ class _Recorded(msgspec.Struct, array_like=True, frozen=True):
 
 
 _encode = msgspec.msgpack.Encoder().encode
-_decode_recorded = msgspec.msgpack.Decoder(_Recorded).decode
+_decode_recorded = msgspec.msgpack.Decoder(Recorded).decode
 
 
 def wrap_value(value: bytes) -> bytes:
     """Return a value as a transaction records it under an `Identity`. The empty value stands for no record."""
-    return _encode(_Recorded(value=value)) if value else b""
+    return _encode(Recorded(value=value)) if value else b""
 
 
 def unwrap_value(recorded: bytes) -> bytes:
@@ -200,7 +200,7 @@ class TransactionService:
         self.constraints: list[Constraint] = []
         """In the order in which they are enforced."""
         self._environment = Environment(router, shards, self.driver, commands, self.constraints)
-        self.delete_in_parts: DeleteInParts | None = None
+        self.large_delete: LargeDelete | None = None
         self.attempts = Counter[str]()
         """How many attempts have ended with each of `ATTEMPT_RESULTS`."""
 
@@ -208,9 +208,11 @@ class TransactionService:
         """Whether a collection has constraints."""
         return self._environment.covers(collection)
 
-    def begin(self, context: RequestContext, anchor: PlacementKey, lease_ms: int = LEASE_MS) -> Transaction:
+    def begin(
+        self, context: RequestContext, anchor: PlacementKey, lease_ms: int = LEASE_MS, priority: bytes = b""
+    ) -> Transaction:
         """Begin an attempt in order to take locks early. It must be passed to `run`, or be released."""
-        return Transaction(self._environment, context, anchor, b"", lease_ms)
+        return Transaction(self._environment, context, anchor, priority, lease_ms)
 
     async def _recover_from_race(self, attempts: Attempts, problem: Problem) -> None:
         """Allow another attempt only if this one lost against other writes or a move."""
@@ -262,9 +264,20 @@ class TransactionService:
         """Apply the storage quotas to all that an attempt writes. They refuse nothing that only deletes cause."""
         if not self.quotas.limits or transaction.failures or not any([item.write.document for item in items]):
             return nullcontext()
-        owners = {change.collection.id: change.collection for change in transaction.changes.values()}
+        return self.admit(transaction)
+
+    def admit(self, transaction: Transaction) -> AbstractAsyncContextManager[None]:
+        """Reserve room in the storage quotas for all that a transaction has buffered."""
+        owners = transaction.owners | {one.collection.id: one.collection for one in transaction.changes.values()}
         writes = [*transaction.writes.values(), *[derived.write for derived in transaction.derived]]
-        return self.quotas.admit(writes, owners=owners.values())
+        return self.quotas.admit(iter(writes), owners=owners.values())  # a spent iterator retains no document
+
+    def receipt(
+        self, identity: Identity, outcomes: Sequence[Outcome | int], recorded: Recorded, pool: bytes
+    ) -> Receipt:
+        """Return what a commit records under an identity."""
+        retention = self.limits.idempotency_retention_ms, self.limits.idempotency_records_max
+        return Receipt(*identity, *retention, tuple(outcomes), _encode(recorded), self.limits.pool(pool))
 
     async def _recover(self, attempts: Attempts, request: _Request, problem: Problem) -> None:
         """Prepare the next attempt of a request, or raise its final error."""
@@ -324,7 +337,7 @@ class TransactionService:
             return None if request.failures else Report()
         identity = None if is_failed and options.identity is not None else _identity(request, transaction.anchor)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
-        recorded = _Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
+        recorded = Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
 
         def reported(outcomes: Mapping[bytes, _Entry]) -> tuple[_Entry | Outcome, ...]:
             entries: list[_Entry | Outcome] = list(map(outcomes.get, map(_entity_key, items), repeat(_ABORTED)))
@@ -334,8 +347,7 @@ class TransactionService:
 
         def receipt_of(outcomes: Mapping[bytes, Outcome | int]) -> Receipt:
             assert identity is not None
-            retention = self.limits.idempotency_retention_ms, self.limits.idempotency_records_max
-            return Receipt(*identity, *retention, reported(outcomes), _encode(recorded), self.limits.pool(request.pool))
+            return self.receipt(identity, reported(outcomes), recorded, request.pool)
 
         replayed = False
         if transaction.writes or transaction.reads or identity is not None or transaction.failures:
@@ -347,7 +359,7 @@ class TransactionService:
             result, by_key = committed
             replayed, outcomes = result.status == StepStatus.REPLAYED, reported(by_key)
             if replayed:
-                outcomes, recorded = result.outcomes, _decode_recorded(result.value) if result.value else _Recorded()
+                outcomes, recorded = result.outcomes, _decode_recorded(result.value) if result.value else Recorded()
         else:
             outcomes = reported(dict[bytes, Outcome]())
         self.attempts["replayed" if replayed else "committed" if positions or transaction.reads else "failed"] += 1
@@ -463,10 +475,10 @@ class TransactionService:
     async def _delete_large(
         self, item: Item, result: Applied | ThemisServerError, options: Options, provenance: Provenance
     ) -> Applied | ThemisServerError:
-        """Go on in parts with a delete that is too large by itself. A repeated request derives the same keys."""
+        """Go on with a delete that needs a large transaction. A repeated request derives the same keys."""
         context, key = item.handle.context, options.idempotency_key
-        while isinstance(result, ThemisServerError) and self.delete_in_parts is not None:
-            if (final := await self.delete_in_parts(item, result, provenance)) is not None:
+        while isinstance(result, ThemisServerError) and self.large_delete is not None:
+            if (final := await self.large_delete(item, result, provenance)) is not None:
                 return final
             if self._now_s() > context.deadline_s:
                 return _contention()

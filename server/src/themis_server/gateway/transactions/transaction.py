@@ -33,6 +33,7 @@ from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.gateway.writes.path import bound_to
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.query.buffers.compact import ABSENT, KeyTable
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.command import (
     APPEND,
@@ -59,6 +60,7 @@ _LEASE_BYTES_PER_MS: Final = 4096
 _ENTRY_BYTES: Final = 48
 """What a write adds to a command besides its document and name."""
 _YIELD_EVERY: Final = 200
+_KEY_BYTES: Final = 20
 _catalog_revision: Final = attrgetter("handle.catalog_revision")
 
 ItemFailure = Outcome | ThemisServerError
@@ -185,7 +187,7 @@ class Transaction:
         self._read_bytes = 0
         self._pinned: set[bytes] = set()
         self._origins: dict[bytes, int] = {}
-        self._documents: dict[bytes, int] = {}
+        self.documents: dict[bytes, int] = {}
         """The size of each document that is written."""
         transaction = environment.driver.new_id()
         self.coordinator = Coordinator(transaction, priority or transaction, environment.group_of(anchor), lease_ms)
@@ -217,10 +219,25 @@ class Transaction:
         self.reservation = b""
         self.is_cascade_step = False
         """See `Options.is_cascade_step`."""
+        self.owners: dict[int, Collection] = {}
+        """The collections whose hidden data it writes without changing a document."""
+        self._is_piece = False
+        self._locked: KeyTable | None = None
+        """What all pieces of a large transaction have locked."""
+        self.has_relocked = False
+        """Whether it has locked an entity that an earlier piece has too."""
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
         return Transaction(self._environment, self.context, self.anchor, self.coordinator.priority, lease_ms)
+
+    def piece(self) -> Transaction:
+        """Begin a piece of this attempt, which is large. It reads what earlier ones have staged, and never commits."""
+        piece = self.successor(0)
+        self._locked = KeyTable(None, _KEY_BYTES) if self._locked is None else self._locked
+        piece.coordinator, piece.provenance, piece._locked = self.coordinator, self.provenance, self._locked
+        piece._is_piece, piece.catalog_revision = True, self.catalog_revision
+        return piece
 
     def group_of(self, write: Write) -> int:
         """Return the Raft group that owns a written entity."""
@@ -236,7 +253,9 @@ class Transaction:
             wanted.setdefault(shard_id, []).append(key)
         if wanted:
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
-            for shard_id, found in (await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX)).items():
+            own = self.coordinator.transaction if self._is_piece else b""
+            fetched = await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX, staged_by=own)
+            for shard_id, found in fetched.items():
                 if found.error is not None:
                     is_full = found.error.code == ErrorCode.BATCH_RESPONSE_LIMIT
                     raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX) if is_full else found.error
@@ -260,9 +279,13 @@ class Transaction:
         if not checks:
             return
         write_sets = self._write_sets(checks)
-        self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)
-        replies = await self._environment.driver.run(self.coordinator.prepare(write_sets, exclusive=True))
-        self._check_replies(write_sets, replies)
+        if self._is_piece and self._locked is not None:
+            self.has_relocked |= any([self._locked.put(check.entity_key, 0) != ABSENT for check in checks])
+            exchange = self.coordinator.stage(write_sets, exclusive=True)
+        else:
+            self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)
+            exchange = self.coordinator.prepare(write_sets, exclusive=True)
+        self._check_replies(write_sets, await self._environment.driver.run(exchange))
 
     # Buffering
 
@@ -302,7 +325,7 @@ class Transaction:
             self.writes[key] = write = with_normalized_ends(write) if write.document else write
             self._origins.setdefault(key, origin)
             if write.op != WriteOp.CHECK:
-                self._documents[key] = len(write.document)
+                self.documents[key] = len(write.document)
                 written.add(write.collection)
                 if write.collection in covered:
                     self.changes[key] = _row_change(item.handle.collection, write, self._stored[key], origin)
@@ -312,9 +335,9 @@ class Transaction:
         self._check_limits()
 
     def _check_limits(self) -> None:
-        if len(self._documents) > WRITES_MAX:
-            raise too_large(f"has {len(self._documents)} writes", WRITES_MAX)
-        if (size := sum(self._documents.values())) > self._limits.atomic_bytes_max:
+        if len(self.documents) > WRITES_MAX:
+            raise too_large(f"has {len(self.documents)} writes", WRITES_MAX)
+        if (size := sum(self.documents.values())) > self._limits.atomic_bytes_max:
             raise too_large(f"writes {size} bytes", self._limits.atomic_bytes_max)
 
     async def _inspect(self, item: Item, write: Write, *, is_valid: bool, is_read: bool) -> Write | ItemFailure:
@@ -383,6 +406,31 @@ class Transaction:
                     self.reject(dependent, violation)
                     failed.append(dependent)
         return failed
+
+    # The steps of a large transaction
+
+    async def stage_intents(
+        self, groups: Iterable[int], *, collections: Sequence[int] = (), locked: Sequence[int] = (), seals: bool = False
+    ) -> None:
+        """Send a step without writes to some shards. The arguments are those of `Stage`."""
+        if write_sets := dict.fromkeys(groups, self._write_set(())):
+            step = self.coordinator.stage(write_sets, collections=tuple(collections), locked=tuple(locked), seals=seals)
+            self._check_replies(write_sets, await self._environment.driver.run(step, self.provenance))
+
+    async def stage_writes(self) -> dict[bytes, Outcome] | None:
+        """Stage the buffered writes of a piece, and return their outcomes; None if there are `failures`."""
+        outcomes: dict[bytes, Outcome] = {}
+        if not await self._stage(self.writes.values(), outcomes):
+            return None
+        return outcomes if await self._stage(await self._completed(outcomes), {}) else None
+
+    async def _stage(self, writes: Iterable[Write], outcomes: dict[bytes, Outcome]) -> bool:
+        for chunk in filter(None, chunks_within(writes, self._limits.atomic_bytes_max)):
+            write_sets = self._write_sets(chunk)
+            replies = await self._environment.driver.run(self.coordinator.stage(write_sets), self.provenance)
+            if not self._record_prepared(write_sets, replies, outcomes, None):
+                return False
+        return True
 
     # Committing
 

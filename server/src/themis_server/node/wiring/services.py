@@ -169,7 +169,6 @@ def build_services(components: Components) -> Services:
         command_bytes_max=config.raft.entry_bytes_max // 2,
         atomic_bytes_max=limits.batch_bytes_max,
         caller_keys_max=config.idempotency.records_max,
-        allows_large_cascades=limits.large_cascades,
     )
     gateway = Gateway(
         components.freshness,

@@ -24,8 +24,6 @@ class Constraints(msgspec.Struct, frozen=True, array_like=True):
     """Whether it refers to itself, directly or through other collections."""
     cascade_depth_max: int = 0
     """In one transaction."""
-    has_large_deletes: bool = False
-    """Whether a removal that is committed by itself may exceed one transaction."""
 
     @property
     def exist(self) -> bool:

@@ -20,6 +20,20 @@ class Atomicity(IntEnum):
     DOCUMENT = 2
 
 
+class LargeStep(IntEnum):
+    """The step of a large transaction that a commit is. Any result but `COMMITTED` ends the transaction.
+
+    The positions in a result count the writes of all its pieces.
+    """
+
+    NONE = 0
+    OPEN = 1
+    """Begin one that writes the `collections`, and will store its result under the key of the `receipt`."""
+    PIECE = 2
+    COMMIT = 3
+    ABORT = 4
+
+
 class Commit(msgspec.Struct, frozen=True, array_like=True):
     """Writes and checks of distinct documents, which a `CommitResult` refers to by position."""
 
@@ -43,6 +57,11 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
     """The least that is required. Any `reads`, even empty ones, make a transaction."""
     key: str | None = None
     """The idempotency key of a part in a journal, under which another request gets the same outcomes."""
+    step: LargeStep = LargeStep.NONE
+    locked: Sequence[int] = ()
+    """With `OPEN`: the ids of the collections that nobody else may write meanwhile."""
+    has_deletes: bool = False
+    """With `PIECE`: whether any piece has a delete."""
 
     def subset(self, positions: Sequence[int]) -> Commit:
         """Return the commit of only some writes."""
@@ -53,3 +72,13 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
             updates=[moved[at] for at in self.updates if at in moved],
             placeholders={number: moved[at] for number, at in self.placeholders.items() if at in moved},
         )
+
+
+def too_large_statement(documents_max: int, bytes_max: int, *, is_count: bool) -> tuple[str, int]:
+    """Return the detail and the limit of the error for a statement that no transaction can hold."""
+    limit, excess = (documents_max, "documents, cascades included") if is_count else (bytes_max, "bytes")
+    detail = (
+        f"the statement writes more than {limit:,} {excess}, which is the limit of an atomic one; nothing was written, "
+        "so write less at a time, or set in_batches on a query, update_where or delete_where to commit batch by batch"
+    )
+    return detail, limit

@@ -59,6 +59,12 @@ def needs_revisions() -> NotAtomic:
     )
 
 
+def revision_cycle(rounds_max: int) -> NotAtomic:
+    """Return the exception for documents that cannot be ordered by the revisions that they hold."""
+    reason = f"needs a new _rev in its own document, in a cycle, or in a chain of more than {rounds_max} documents"
+    return NotAtomic(Number.NOT_IMPLEMENTED, reason, 'drop it with UNSET(NEW, "_rev")')
+
+
 def back_off(store: WritingStore) -> None:
     """Wait after a conflict, then switch to the latest data; raises `ContentionError` if no time is left."""
     if not store.commits.back_off():

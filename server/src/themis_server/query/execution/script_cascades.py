@@ -75,7 +75,7 @@ class ScriptCascades:
     def _add_steps(self) -> list[Write]:
         """Append the records that are new or changed, and return them. A new collection has no foreign keys."""
         known, self._known = self._known, list(self._writes.writes)
-        changed = [new for old, new in zip(known, self._known, strict=False) if new is not old]
+        changed = [new for old, new in zip(known, self._known, strict=False) if new != old]
         added = [one for one in (*changed, *self._known[len(known) :]) if one.collection > 0]
         self._steps += sorted(added, key=lambda one: not one.document)  # a statement may move children, then remove
         return added

@@ -19,7 +19,7 @@ import msgspec
 from themis_server._generated.names import InvalidName
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.buffers.row_buffer import RowBuffer
-from themis_server.query.commit.retries import Conflict, too_many_writes
+from themis_server.query.commit.retries import Conflict
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.documents.scan import parse_key, uuid_of
 from themis_server.query.errors import MisorderedError, Number, QueryError, Refusal, RefusedWriteError
@@ -79,6 +79,8 @@ class Writer:
 
     def insert(self, rows: RowBuffer) -> Iterator[Row]:
         """Create a document for each row (document, ...rest); yield (old, new, ...rest)."""
+        if self.options.overwrite == "conflict" and len(rows) > atomic_rows_max(self.run, self.options):
+            raise self.writes.too_many_rows()
         done, self._rows_left = RowBuffer(self.run), len(rows)
         for batch in _batches(map(self._prepare_insert, rows)):
             self.write(batch)
@@ -206,6 +208,8 @@ class Writer:
         """Apply all writes before returning any row, so that abandoning the rows cancels no write."""
         remainder = self.store.remainder_of(self.collection)
         count = len(rows) if remainder is None or remainder.rows_max is None else min(len(rows), remainder.rows_max)
+        if are_distinct and count > atomic_rows_max(self.run, self.options):
+            raise self.writes.too_many_rows()  # the input was cut short, so this must never commit
         numbered, is_ordered = islice(enumerate(rows), count), are_distinct or count == 1
         output = RowBuffer(self.run, () if is_ordered else (False,)) if remainder is None else remainder.output
         documents = zip(numbered) if is_ordered else self._by_document(numbered, is_large=rows.is_spilled)
@@ -217,8 +221,6 @@ class Writer:
                 for pending in (first, *first.following):
                     if not pending.failed:
                         output.append((pending.number, pending.output_row()))
-        if are_distinct and count > atomic_rows_max(self.run, self.options):
-            raise too_many_writes(self.writes.rows_max)  # the input was cut short, so this must never commit
         if remainder is not None and not remainder.end_evaluation(count):
             raise Conflict
         return map(itemgetter(1), output)

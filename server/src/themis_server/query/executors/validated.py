@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from typing import Any, Final
-
-import msgspec
 
 from themis_server.query.commit.retries import Conflict, RestartError
 from themis_server.query.errors import Refusal, RefusedWriteError
@@ -54,12 +52,12 @@ def validated_rows(
 
 def _attempt(
     statement: Statement, run: Run, plan: Plan, profiler: Profiler | None, journal: Journal | None
-) -> list[msgspec.Raw]:
+) -> Iterable[Any]:
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
         return partial(plan.compile_variant(block, profiler, run), run, statement.params)
 
     check_searches(run, plan.vector_searches, statement.params)
     if statement.transaction is None:
-        return list(WriteExecutor(run, plan, compiler, journal, must_be_atomic=True).rows())
+        return WriteExecutor(run, plan, compiler, journal).execute()
     program = compiler(plan.block)
     return decode_rows(evaluate_statement(plan, run, statement.transaction, lambda: list(program())))

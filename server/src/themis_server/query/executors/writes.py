@@ -1,7 +1,7 @@
 """Executes a query that writes, under the first commit policy that can take it.
 
-A query is one transaction if it can be. Otherwise it starts again and writes in parts: staged, or streamed if its
-writes do not depend on each other or if it needs their revisions.
+A query is one transaction: a small one, or else it starts again as a large one. With `in_batches` it writes in parts
+instead: staged, or streamed if its writes do not depend on each other or if it needs their revisions.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ from typing import Any
 from themis_server.query.commit.retries import ContentionError, NotAtomic, with_retries
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
 from themis_server.query.executors.input_progress import InputProgress
-from themis_server.query.parts.executor import SPLIT_ROWS_HINT, Compiler, StagedPolicy
+from themis_server.query.parts.executor import Compiler, StagedPolicy
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run, Stats
-from themis_server.query.writes.atomic import AtomicPolicy, decode_rows, encode_rows
+from themis_server.query.writes.atomic import AtomicPolicy, decode_rows
 from themis_server.query.writes.context import Checkpoint, WriteContext, copy_stats
 from themis_server.query.writes.journal import (
     RECORD_BYTES_MAX,
@@ -28,8 +28,9 @@ from themis_server.query.writes.journal import (
     Journal,
     Result,
     SupersededError,
-    compress_rows,
+    streamed_result,
 )
+from themis_server.query.writes.large import LargePolicy
 from themis_server.query.writes.missed_searches import report_escalated
 from themis_server.query.writes.placeholders import with_revisions
 from themis_server.query.writes.streamed import StreamedPolicy
@@ -68,15 +69,15 @@ class WriteExecutor:
         compiler: Compiler,
         journal: Journal | None,
         *,
-        must_be_atomic: bool,
+        in_batches: bool = False,
     ) -> None:
         """The programs of the `compiler` evaluate the query in `run`."""
-        self._must_be_atomic = must_be_atomic
         self._not_atomic: NotAtomic | None = None
-        """Why the query writes in parts, once that is known."""
+        """Why a small transaction cannot take the query, once that is known."""
         self._run = run
         self._context = WriteContext(run, plan.writes)
         self._store = store = self._context.store
+        self._in_batches = in_batches or store.transaction_limits is None
         self._block = plan.default_block or plan.block
         """The plan for writing in parts, whose source rows are those of the loop that is written first."""
         self._writes = writes = plan.writes
@@ -91,6 +92,10 @@ class WriteExecutor:
 
     def rows(self) -> Iterator[Any]:
         """Apply all writes, then yield the rows, so that abandoning the result cancels no write."""
+        yield from self.execute()
+
+    def execute(self) -> Iterable[Any]:
+        """Apply all writes, and return the rows."""
         if self._writes.exclusive:
             self._store.commits.lock(self._writes.exclusive)
         if self._run.spill is not None:
@@ -99,12 +104,12 @@ class WriteExecutor:
         try:
             rows = iter(self._execute()) if journal is None else self._run_with_journal(journal)
         except NotAtomic as why:
-            detail = f"the query must be atomic, but {why.reason}; nothing was written, so {why.remedy}"
-            is_limit = why.number is Number.RESOURCE_LIMIT
-            raise (QueryError(why.number, detail) if is_limit else UnsupportedError(detail)) from None
+            batches = "" if self._run.recorder else ", or set in_batches to commit each operation by itself"
+            detail = f"the query {why.reason}; nothing was written, so {why.remedy}{batches}"
+            raise UnsupportedError(detail) from None
         if self._writes.exclusive:
             self._store.commits.unlock()
-        yield from rows
+        return rows
 
     def _run_with_journal(self, journal: Journal) -> Iterator[Any]:
         while journal.record.result is None:
@@ -140,31 +145,30 @@ class WriteExecutor:
                 journal.finish(Result(Stats(writes_executed=written), [], error=failure, refusal=refusal))
             raise
         if run.stats.writes_in_parts:  # otherwise the commit has recorded it
-            warnings = [(int(number), detail) for number, detail in run.warnings]
-            journal.finish(Result(run.stats, warnings, compress_rows(_json_array(rows))))
+            journal.finish(streamed_result(run, rows))
         return rows
 
     def _execute(self) -> Iterable[Any]:
-        """Write atomically if possible; raises `NotAtomic` only if that is required."""
+        """Write atomically, unless the query is too large for a small transaction and has asked for batches."""
         run = self._run
         if self._journal is not None and self._journal.is_begun:
-            resumed = NotAtomic(Number.RESOURCE_LIMIT, "resumed an earlier request that did so", "")
+            resumed = NotAtomic(Number.RESOURCE_LIMIT, "resumed an earlier request that wrote in batches", "")
             self._not_atomic = self._not_atomic or resumed
         if self._not_atomic is None:
             try:
-                return self._write_atomically()
+                return self._write_atomically(AtomicPolicy(self._context, lambda: list(self._evaluate(self._program))))
             except NotAtomic as why:
-                if self._must_be_atomic:
+                if not self._in_batches and why.number is not Number.RESOURCE_LIMIT:
                     raise
                 self._not_atomic = why.with_traceback(None)  # which would retain the evaluation's rows
+        if not (self._in_batches or (self._journal is not None and self._journal.is_begun)):
+            return self._write_atomically(LargePolicy(self._context, partial(self._evaluate, self._program)))
         rows = self._write_in_parts(self._not_atomic)
         run.stats.writes_in_parts = True
         report_escalated(self._context)
-        run.notify(self._not_atomic.number, f"the query wrote in parts, not atomically: it {self._not_atomic.reason}")
         return rows
 
-    def _write_atomically(self) -> list[Any]:
-        policy = AtomicPolicy(self._context, lambda: list(self._evaluate(self._program)))
+    def _write_atomically(self, policy: AtomicPolicy) -> Iterable[Any]:
         self._count_input()
         try:
             return policy.execute(self._journal, lambda: self._staging().find_offenders())
@@ -173,7 +177,7 @@ class WriteExecutor:
 
     def _count_input(self) -> None:
         """Let the input of the next evaluation earn time, unless it may be that of a runaway join."""
-        if self._run.spill is not None and not self._must_be_atomic and not fans_out(self._block):
+        if self._run.spill is not None and not fans_out(self._block):
             self._run.on_write_input = InputProgress(self._store).report
 
     def _evaluate(self, program: Callable[[], Iterator[Any]]) -> Iterator[Any]:
@@ -202,10 +206,10 @@ class WriteExecutor:
                 return self._stream() if rows is None else rows
         # Each operation must commit before the next one has its revisions.
         moves_data = any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)])
-        if moves_data and not parts.may_split_rows:
+        if moves_data:
             raise UnsupportedError(
                 f"the query moves data, which it can only do in transactions, but {why.reason}; nothing was written, "
-                f"so {why.remedy}{SPLIT_ROWS_HINT}"
+                f"so {why.remedy}"
             )
         parts.dry_run()
         return self._stream()
@@ -214,10 +218,3 @@ class WriteExecutor:
         self._count_input()
         policy = StreamedPolicy(self._context, self._compiler(self._block), self._start, self._log)
         return with_retries(self._store, policy.attempt)
-
-
-def _json_array(rows: Iterable[Any]) -> Iterator[bytes]:
-    yield b"["
-    for number, row in enumerate(rows):
-        yield b"," + encode_rows(row) if number else encode_rows(row)
-    yield b"]"

@@ -19,7 +19,6 @@ from themis_server.query.buffers.compact import ABSENT, Adjacency, KeyTable, Vec
 from themis_server.query.commit.constraints import Child, Document, Fields, Requirements
 from themis_server.query.errors import Number, Refusal
 from themis_server.query.indexing.constraint_values import constrained_attributes, signature
-from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.writes.sources import SourceRows
 from themis_server.query.writes.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.schema.cascades import Cascade, OnDelete
@@ -65,7 +64,6 @@ class Dependencies:
         """The removals whose cascades exceed one transaction. Each must be a part of its own."""
         self._is_cut_short = False
         self._children_seen = 0
-        self.oversized: IndivisibleError | None = None
         self._violations: dict[int, Violation] = {}
         self._restricted_by: dict[int, Child] = {}
         self._decisive: dict[int, int] = {}
@@ -134,7 +132,7 @@ class Dependencies:
             while roots := {prefix + staged.writes[one].uuid: one for one in islice(removals, INSPECTED_MAX)}:
                 for level in cascade.levels(roots):
                     for removal in set(level.values()) if cascade.depth > constraints.cascade_depth_max else ():
-                        self._mark_large(removal, f"through more than {constraints.cascade_depth_max} levels")
+                        self._mark_large(removal)
                     self._follow_children(cascade, level)
                     if self._is_cut_short:
                         return
@@ -145,13 +143,11 @@ class Dependencies:
             self._violate(removal, _REMOVAL)
             self._restricted_by.setdefault(removal, child)
 
-    def _mark_large(self, removal: int, extent: str) -> None:
+    def _mark_large(self, removal: int) -> None:
         staged = self._staged
         self.large.add(removal)
-        if not self._context.constraints[staged.collection[removal]].has_large_deletes:
-            self.oversized = IndivisibleError(f"the removal of {staged.describe(removal)} cascades {extent}")
         # The store checks a large removal itself, so the rest of its cascade matters only to other writes.
-        self._is_cut_short = self.oversized is not None or (len(staged) == 1 and not staged.stale)
+        self._is_cut_short = len(staged) == 1 and not staged.stale
 
     def _follow_children(self, cascade: Cascade[Child], level: Mapping[bytes, int]) -> None:
         """Given removed documents, each with the write that causes that, charge that write with their children."""
@@ -175,7 +171,7 @@ class Dependencies:
                     self.cascaded_writes[removal] >= limits.writes_max
                     or self.cascaded_bytes[removal] > limits.bytes_max
                 ):
-                    self._mark_large(removal, "to more than one transaction holds")
+                    self._mark_large(removal)
                 if self._is_cut_short:
                     return
 

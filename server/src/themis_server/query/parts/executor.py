@@ -17,7 +17,6 @@ import msgspec
 from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.commit.constraints import Constraints
 from themis_server.query.commit.retries import Conflict, NotAtomic, with_retries
-from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.indexing.constraint_values import constrained_attributes, signature
 from themis_server.query.parts.committer import Committer, PostponedPart
@@ -27,7 +26,7 @@ from themis_server.query.planner.source_rows import IndivisibleError, TrackedPla
 from themis_server.query.planner.steps import Block, Modify
 from themis_server.query.planner.write_analysis import fans_out, may_set, modifications, only_adds
 from themis_server.query.store import CommitStatus, TransactionLimits
-from themis_server.query.writes.atomic import encode_rows, row_too_large
+from themis_server.query.writes.atomic import encode_row
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.sources import SourceRows, diverged
 from themis_server.query.writes.staging import (
@@ -40,24 +39,20 @@ from themis_server.query.writes.staging import (
 )
 from themis_server.query.writes.tracking_store import begin_evaluation
 
-_PROGRESS_STEP: Final = 1000
 _SPILL_AT: Final = 0.15
 """Operators spill from this share of the memory limit, which leaves the rest for the index of the staged writes."""
-SPLIT_ROWS_HINT: Final = (
-    ". OPTIONS {splitRows: true} commits its writes separately, but an interruption can then lose data"
-)
 
 Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
 """Given a variant of the query's plan, returns a function that evaluates it from the start."""
 
 
-def too_large_for_parts(problem: str, limits: TransactionLimits, hint: str = "") -> RefusedWriteError:
+def too_large_for_parts(problem: str, limits: TransactionLimits) -> RefusedWriteError:
     """Return the error for a query whose writes cannot be divided safely."""
     detail = (
-        f"the query exceeds one transaction ({limits.writes_max:,} documents, {limits.bytes_max:,} bytes) and cannot "
-        f"write in parts: {problem}; nothing was written, so write fewer documents at a time, children before parents"
+        f"the query exceeds one batch ({limits.writes_max:,} documents, {limits.bytes_max:,} bytes) and cannot be "
+        f"divided: {problem}; nothing was written, so drop in_batches, or write fewer documents at a time"
     )
-    return RefusedWriteError(Refusal("transaction_too_large", detail + hint, {"limit": limits.writes_max}))
+    return RefusedWriteError(Refusal("transaction_too_large", detail, {"limit": limits.writes_max}))
 
 
 class _Evaluation(NamedTuple):
@@ -92,7 +87,6 @@ class StagedPolicy:
         self._block = block
         self._compiler = compiler
         self._changes = changes = list(modifications(block))
-        self.may_split_rows = any([change.options.split_rows for change in changes])
         collections = list({change.collection.name: change.collection for change in changes}.values())
         positions = {collection.name: at for at, collection in enumerate(collections)}
         self._ignoring = {positions[change.collection.name] for change in changes if change.options.ignore_errors}
@@ -105,7 +99,7 @@ class StagedPolicy:
             _may_cascade_to_own(changes, [constraints[positions[change.collection.name]] for change in changes]),
             revisions,
             run.spill,
-            _Progress(store).report,
+            query.report_progress,
         )
         self._refused: dict[WriteId, Refusal] = {}
         self._suspects: set[bytes | None] = set()
@@ -171,7 +165,7 @@ class StagedPolicy:
             self._run.store, self._sources = self._store, None
 
     def _execute_coarsest(self, before_commit: Callable[[], None]) -> Iterable[Any] | None:
-        """Use the largest source rows that fit. Give them up only on request, or if no data can get lost."""
+        """Use the largest source rows that fit. Give them up only if no data can get lost."""
         is_lossless = len(self._changes) == 1 or all(map(only_adds, self._changes))
         tried = None
         for is_fine in (False, True):
@@ -186,8 +180,8 @@ class StagedPolicy:
                 problem = str(error)
             if not self._has_dependencies():
                 return None
-        if not (is_lossless or self.may_split_rows):
-            raise too_large_for_parts(problem, self._limits, SPLIT_ROWS_HINT)
+        if not is_lossless:
+            raise too_large_for_parts(problem, self._limits)
         return self._execute(None, before_commit)
 
     def find_offenders(self) -> bool:
@@ -198,9 +192,7 @@ class StagedPolicy:
     def dry_run(self) -> None:
         """Raise the error that the query would end with, and find the rows that `ignoreErrors` must skip."""
         self._begin(None)
-        oversized = with_retries(self._store, partial(self._stage, is_dry_run=True)).dependencies.oversized
-        if oversized is not None:
-            raise too_large_for_parts(str(oversized), self._limits)
+        with_retries(self._store, partial(self._stage, is_dry_run=True))
 
     # Evaluating
 
@@ -212,7 +204,7 @@ class StagedPolicy:
         if sources is not None:
             sources.begin_evaluation()
         try:
-            rows = RowBuffer(run).extend(map(self._encode, self._program()))
+            rows = RowBuffer(run).extend(encode_row(row, self._limits.row_bytes_max) for row in self._program())
         except QueryError:
             if staged.stale:  # the error may be an effect of the outdated reads
                 raise Conflict from None
@@ -223,12 +215,6 @@ class StagedPolicy:
         if sources is not None:
             sources.end_evaluation()
         return _Evaluation(staged, Dependencies(staged, sources), rows, time.monotonic() - began_s)
-
-    def _encode(self, row: Any) -> bytes:
-        json, limit = encode_rows(row), self._limits.row_bytes_max
-        if len(json) > limit:
-            raise row_too_large(len(json), limit)
-        return json
 
     def _stage(self, *, is_dry_run: bool = False) -> _Evaluation | None:
         """Evaluate once; None unless it is certain that no write that may be committed violates a constraint."""
@@ -253,7 +239,7 @@ class StagedPolicy:
         An UPSERT may have missed a concurrent insert, so its violation counts only if it recurs on newer data.
         """
         staged, dependencies, suspects = evaluation.staged, evaluation.dependencies, set[bytes | None]()
-        for violation in dependencies.violations() if dependencies.oversized is None else ():
+        for violation in dependencies.violations():
             if (number := staged.collection[violation.write]) in self._ignoring:
                 continue
             if self._changes[number].kind == "upsert":
@@ -386,16 +372,3 @@ def _may_cascade_to_own(changes: Sequence[Modify], constraints: Sequence[Constra
         if change.kind == "remove" and parent.is_parent
         for other, child in pairs
     )
-
-
-class _Progress:
-    """Earns the query time for staged writes, once however often it is evaluated."""
-
-    def __init__(self, store: WritingStore) -> None:
-        self._store = store
-        self._reported = 0
-
-    def report(self, writes: int) -> None:
-        if writes >= self._reported + _PROGRESS_STEP:
-            self._store.commits.extend_time_limit(writes - self._reported)
-            self._reported = writes

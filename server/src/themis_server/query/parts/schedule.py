@@ -39,8 +39,6 @@ class Schedule:
 
     def __init__(self, staged: StagingArea, dependencies: Dependencies, sources: SourceRows | None) -> None:
         """Without `sources` each document is a source row. Raises `IndivisibleError` if a unit is too large."""
-        if dependencies.oversized is not None:
-            raise dependencies.oversized
         self._staged = staged
         self._dependencies = dependencies
         self._sources = sources

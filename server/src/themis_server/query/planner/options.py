@@ -23,7 +23,7 @@ _HINTS: Final = frozenset(
 _MODIFY_OPTIONS: Final = frozenset(
     {
         "ignoreErrors", "exclusive", "ignoreRevs", "keepNull", "mergeObjects", "overwrite", "overwriteMode",
-        "versionAttribute", "operators", "compareByType", "splitRows", "allowPhantoms",
+        "versionAttribute", "operators", "compareByType", "allowPhantoms",
     }
 )  # fmt: skip
 _WEIGHT_OPTIONS: Final = frozenset({"weightAttribute", "defaultWeight"})
@@ -160,7 +160,6 @@ class OptionsParser:
             compares_by_type=_flag(options, "compareByType", at, default=False),
             exclusive=_flag(options, "exclusive", at, default=False),
             allow_phantoms=_flag(options, "allowPhantoms", at, default=False),
-            split_rows=_flag(options, "splitRows", at, default=False),
         )
         if (reason := _inapplicable_option(found, operation, replaces=replaces)) is not None:
             raise QueryError(Number.INVALID_OPTIONS_ATTRIBUTE, f"{operation} does not support {reason}", at)

@@ -498,8 +498,6 @@ class ModifyOptions(Node, frozen=True):
     """Whether the write may depend on a numeric string being greater than every number."""
     allow_phantoms: bool = False
     """Whether an atomic query validates only what it reads by key, like any other."""
-    split_rows: bool = False
-    """Whether the writes of one source row may commit separately, if the query is otherwise refused."""
 
 
 class ExampleField(Node, frozen=True):

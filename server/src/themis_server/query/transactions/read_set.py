@@ -135,13 +135,17 @@ class ReadSet:
     def escalate(self, collection: Collection) -> None:
         """Validate a collection as a whole, from the next evaluation on.
 
-        A statement that is not serializable goes on, since it may write nothing or in parts, and validate no reads.
+        A statement that is not serializable goes on, since it may write nothing or in batches, and validate no reads.
         """
         self._escalated[collection.id], self.needs_restart = collection, True
         if self.is_serializable:
             raise RestartError
         log = self.logs[collection.id]
         self.read_count, log.cost, log.versions = self.read_count - log.cost, 0, {}
+
+    def validate_whole(self, collections: Iterable[Collection]) -> None:
+        """Escalate collections before an evaluation."""
+        self._escalated |= {collection.id: collection for collection in collections}
 
     def part_max(self, collection: Collection, part_max: float) -> float:
         """A scan would conflict with every writer, so an index is worth using however much of it matches."""

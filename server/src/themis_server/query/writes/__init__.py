@@ -1,6 +1,7 @@
 """The write set of a query, and its commit by optimistic concurrency control (docs/internals/write-path.md).
 
-atomic           the policy of one transaction, with its `atomic_writes`; `query.parts` is that of several
+atomic           the policy of a small transaction, with its `atomic_writes`; `query.parts` is that of several
+large            the policy of a large transaction, with its `large_writes`
 streamed         the policy that commits each batch at once, with its `write_log` and `remainder`
 context          what the evaluations share
 write_set        one record for each written document

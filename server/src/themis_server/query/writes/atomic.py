@@ -1,4 +1,4 @@
-"""The commit policy of one transaction: evaluate the query, then commit its write set and validate its read set.
+"""The commit policy of a small transaction: evaluate the query, then commit its write set and validate its read set.
 
 A conflict repeats the evaluation, with the same time and random numbers. If conflicts recur, the documents are locked
 first. A constraint is checked only by the commit, so `ignoreErrors` and UPSERT also take another evaluation, which
@@ -10,7 +10,7 @@ With a `Run.recorder` the commit validates all reads, and not only those by key 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any, Final, NamedTuple
 
@@ -18,7 +18,15 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.query.commit.message import Commit
-from themis_server.query.commit.retries import Conflict, NotAtomic, RestartError, needs_revisions, with_retries
+from themis_server.query.commit.reads import StatementReads
+from themis_server.query.commit.retries import (
+    Conflict,
+    NotAtomic,
+    RestartError,
+    needs_revisions,
+    too_large,
+    with_retries,
+)
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError, UnsupportedError
 from themis_server.query.store import CommitResult, CommitStatus
 from themis_server.query.transactions.read_set import ReadSet
@@ -44,6 +52,13 @@ def row_too_large(size: int, limit: int) -> QueryError:
     return QueryError(Number.RESOURCE_LIMIT, detail)
 
 
+def encode_row(row: Any, limit: int) -> bytes:
+    """Return the JSON of a result row; raises `row_too_large`."""
+    if len(json := encode_rows(row)) > limit:
+        raise row_too_large(len(json), limit)
+    return json
+
+
 class StagedCommit(NamedTuple):
     """An evaluation that has yet to commit."""
 
@@ -63,7 +78,9 @@ class AtomicPolicy:
     _has_stale_skips = False
     _holds_locks = False
 
-    def __init__(self, context: WriteContext, program: Callable[[], list[Any]]) -> None:
+    def __init__(
+        self, context: WriteContext, program: Callable[[], Iterable[Any]], keys_max: int | None = None
+    ) -> None:
         """`program` runs the query from the start, on `run.store`. Raises `NotAtomic`."""
         if context.limits is None:
             raise NotAtomic(Number.NOT_IMPLEMENTED, "ran before all nodes had release 0.4", "finish the upgrade")
@@ -71,7 +88,8 @@ class AtomicPolicy:
             raise needs_revisions()
         self._context = context
         self._program = program
-        self._reads = reads = context.run.recorder or ReadSet(context.store, keys_max=2 * context.limits.writes_max)
+        keys_max = max(keys_max or 0, 2 * context.limits.writes_max)
+        self._reads = reads = context.run.recorder or ReadSet(context.store, keys_max=keys_max)
         self._prefix = random_prefix(context.run.key_random) if reads.transaction is None else reads.transaction.prefix
         self._suspected: dict[WriteId, Refusal] = {}
         self._took_s = 0.0
@@ -100,14 +118,14 @@ class AtomicPolicy:
             raise row_too_large(size, limit)
         return StagedCommit(commit, writes.prefix, json)
 
-    def execute(self, journal: Journal | None, find_offenders: Callable[[], bool]) -> list[msgspec.Raw]:
+    def execute(self, journal: Journal | None, find_offenders: Callable[[], bool]) -> Iterable[msgspec.Raw]:
         """Commit the query and return its rows.
 
         `find_offenders` adds the rows that `ignoreErrors` must skip to the findings, and returns whether any are new.
 
         Raises:
             QueryError: nothing was written.
-            NotAtomic: nothing was written, and the query can only write in parts.
+            NotAtomic: nothing was written, and the query needs another policy.
             SupersededError: another request with the same idempotency key came first.
         """
         try:
@@ -115,9 +133,9 @@ class AtomicPolicy:
         finally:
             self._forget_skips()
 
-    def _attempt(self, journal: Journal | None, find_offenders: Callable[[], bool]) -> list[msgspec.Raw] | None:
+    def _attempt(self, journal: Journal | None, find_offenders: Callable[[], bool]) -> Iterable[msgspec.Raw] | None:
         if self._conflicts:
-            self._lock()
+            self._lock(journal)
         began_s = time.monotonic()
         try:
             if self._has_stale_skips:  # not by a refused commit, which would end the reservation
@@ -134,11 +152,14 @@ class AtomicPolicy:
             raise
         finally:
             self._took_s = time.monotonic() - began_s
-            if self._holds_locks:
-                self._holds_locks = False
-                self._context.store.commits.lock_documents((), 0)
+            self._unlock()
 
-    def _lock(self) -> None:
+    def _unlock(self) -> None:
+        if self._holds_locks:
+            self._holds_locks = False
+            self._context.store.commits.lock_documents((), 0)
+
+    def _lock(self, journal: Journal | None) -> None:
         writes, reads = self._writes, self._reads
         if self._conflicts >= (1 if len(writes.writes) > BATCH_MAX else _LOCK_WRITES_AFTER):
             keys = writes.contended(with_reads=self._conflicts >= _LOCK_READS_AFTER and not reads.is_serializable)
@@ -169,9 +190,8 @@ class AtomicPolicy:
             if is_serializable and self._writes.may_hide_taken_key:  # that would be the first error
                 self._context.findings.has_conflicted = True
                 return None
-            reads = self._reads.reads() if is_serializable else None
-            if reads and self._send(Commit({}, (), reads=reads)).status is CommitStatus.CONFLICT:
-                raise Conflict from None  # the error may be an effect of inconsistent reads
+            if is_serializable:
+                self._require_current(self._reads.reads())
             raise
         if is_serializable and any(one.code in _VIOLATIONS for one in self._context.findings.refusals.values()):
             raise UnsupportedError(
@@ -180,43 +200,50 @@ class AtomicPolicy:
             )
         return staged
 
+    def _require_current(self, reads: StatementReads) -> None:
+        """Raise `Conflict` if an error may be an effect of inconsistent reads."""
+        if reads and self._send(Commit({}, (), reads=reads)).status is CommitStatus.CONFLICT:
+            raise Conflict from None
+
     def _commit(
         self, staged: StagedCommit, journal: Journal | None, find_offenders: Callable[[], bool]
-    ) -> list[msgspec.Raw] | None:
-        run, findings, (commit, prefix, json) = self._context.run, self._context.findings, staged
+    ) -> Iterable[msgspec.Raw] | None:
+        run, (commit, prefix, json) = self._context.run, staged
         if journal is not None:
             commit = replace(commit, receipt=journal.receipt(committed_result(run, json, prefix)))
         elif not (commit.writes or commit.reads):
             return decode_rows(json)
         result = self._send(commit)
+        if result.status is CommitStatus.COMMITTED:
+            return decode_rows(with_revisions(json, prefix, result.versions))
+        self._writes.changed = [commit.writes[position] for position in result.changed]
+        self._recover(result, journal, find_offenders)
+        return None
+
+    def _recover(self, result: CommitResult, journal: Journal | None, find_offenders: Callable[[], bool]) -> None:
+        """Prepare the next evaluation after a commit that wrote nothing, or raise why there is none."""
+        findings = self._context.findings
         match result.status:
-            case CommitStatus.COMMITTED:
-                return decode_rows(with_revisions(json, prefix, result.versions))
             case CommitStatus.REPLAYED:
                 assert journal is not None
                 journal.reload()
                 raise SupersededError
             case CommitStatus.CONFLICT:
-                self._writes.changed = [commit.writes[position] for position in result.changed]
                 raise Conflict
             case CommitStatus.TOO_LARGE:
-                reason = "exceeds the limits of a transaction with its defaults, cascades and unique values"
-                raise NotAtomic(
-                    Number.RESOURCE_LIMIT, reason, "write fewer documents at a time, or drop the option atomic"
-                )
+                raise too_large("exceeds the limits of a transaction with its defaults, cascades and unique values")
             case CommitStatus.SCHEMA_CHANGED:
                 findings.has_new_schema, findings.completed = True, {}
             case CommitStatus.REFUSED:
                 if not (self._context.summary.ignores_errors and self._find_skips(find_offenders)):
-                    self._record_refusals(commit, result.refusals)
+                    self._record_refusals(result.refusals)
                 findings.completed = self._writes.completed
-        return None
 
     def _send(self, commit: Commit) -> CommitResult:
         self._holds_locks = False
         return self._context.store.commits.commit(commit)
 
-    def _record_refusals(self, commit: Commit, refusals: dict[int, Refusal]) -> None:
+    def _record_refusals(self, refusals: dict[int, Refusal]) -> None:
         """Record the violations that `find_offenders` does not explain.
 
         They count only if they recur on newer data when an UPSERT may have missed a concurrent insert, or when skips
@@ -229,5 +256,5 @@ class AtomicPolicy:
         if refusals and not summary.ignores_errors:
             raise RefusedWriteError(next(iter(refusals.values())))
         for at, refusal in refusals.items():
-            record = commit.writes[at]
-            self._context.findings.refuse(write_id(at), record.document, refusal, commit.collections[record.collection])
+            record, collections = self._writes.writes[at], self._writes.by_number()
+            self._context.findings.refuse(write_id(at), record.document, refusal, collections[record.collection])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence, Set
+from collections.abc import Iterator, Sequence, Set
 from typing import Final
 
 from msgspec.structs import replace
@@ -15,10 +15,9 @@ from themis_server.query.commit.retries import (
     NotAtomic,
     RestartError,
     needs_revisions,
+    revision_cycle,
     too_large,
-    too_many_writes,
 )
-from themis_server.query.errors import Number
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection
 from themis_server.query.transactions.read_log import CONTRADICTORY
@@ -30,7 +29,7 @@ from themis_server.query.writes.placeholders import numbers_in, with_revisions
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection, entity_keys
 from themis_server.storage.writes import Write, WriteOp
 
-_ROUNDS_MAX: Final = 100
+ROUNDS_MAX: Final = 100
 """A commit prepares a document one round after those whose revisions it holds."""
 
 
@@ -88,7 +87,7 @@ class AtomicWrites(BufferedWrites):
             self._stores_revisions |= bool(self._held_revisions(target, record))
         if (number := target.latest.setdefault(record.uuid, count := len(self.writes))) == count:
             if number == self.rows_max:
-                raise too_many_writes(self.rows_max)
+                raise self.too_many_rows()
             self.writes.append(record)
             if pending.search is not None:
                 self._searches[number] = pending.search
@@ -96,7 +95,7 @@ class AtomicWrites(BufferedWrites):
                 self._updates.add(number)
         else:
             self._room_bytes += len(self.writes[number].document)
-            self.writes[number] = _net(self.writes[number], record)
+            self.writes[number] = net_write(self.writes[number], record)
             if not pending.is_update:
                 self._updates.discard(number)
             elif self.is_observed:  # it has had its defaults, so a reference that is now missing was cleared
@@ -161,11 +160,10 @@ class AtomicWrites(BufferedWrites):
                 self.writes[at] = replace(record, document=document)
                 held[at] = {number - first for number in numbers_in(document, self.prefix)}
         waiting = needed = set[int]().union(*held.values())
-        for _ in range(_ROUNDS_MAX):
+        for _ in range(ROUNDS_MAX):
             if not (waiting := {other for at in waiting for other in held.get(at, ())}):
                 return {first + at: at for at in needed}
-        reason = f"needs a new _rev in its own document, in a cycle, or in a chain of more than {_ROUNDS_MAX} documents"
-        raise NotAtomic(Number.NOT_IMPLEMENTED, reason, 'drop it with UNSET(NEW, "_rev")')
+        raise revision_cycle(ROUNDS_MAX)
 
     def _validate_searches(self) -> None:
         """Add the ranges that UPSERTs have searched to the read set; raises `Conflict` if one has a match by now."""
@@ -180,17 +178,19 @@ class AtomicWrites(BufferedWrites):
         report_escalated(self._query)
 
     def _checks(self, collections: list[CollectionReads]) -> list[Write]:
-        """Take the reads by key out of a read set, since the commit tells which of its checks have failed."""
-        checks: list[Write] = []
+        count = 0
         for one in sorted([one for one in collections if one.versions], key=lambda one: len(one.versions)):
-            collection, versions, one.versions = self._reads.logs[one.id].collection, one.versions, {}
-            if len(checks) + len(versions) > self.rows_max:
-                self._reads.escalate(collection)
-            number = self.target(collection).number
-            checks += [Write(WriteOp.CHECK, number, uuid, b"", (version,)) for uuid, version in versions.items()]
+            if (count := count + len(one.versions)) > self.rows_max:
+                self._reads.escalate(self._reads.logs[one.id].collection)
         if self._reads.needs_restart:
             raise RestartError
-        return checks
+        return list(self.take_checks(collections))
+
+    def take_checks(self, collections: list[CollectionReads]) -> Iterator[Write]:
+        """Take the reads by key out of a read set, since the commit tells which of its checks have failed."""
+        for one in [one for one in collections if one.versions]:
+            number, versions, one.versions = self.target(self._reads.logs[one.id].collection).number, one.versions, {}
+            yield from (Write(WriteOp.CHECK, number, uuid, b"", (version,)) for uuid, version in versions.items())
 
     def contended(self, *, with_reads: bool) -> list[bytes]:
         """Return the entity keys of the documents that were written or have changed."""
@@ -200,7 +200,7 @@ class AtomicWrites(BufferedWrites):
         return entity_keys([*documents, *self.stale])
 
 
-def _net(first: Write, second: Write) -> Write:
+def net_write(first: Write, second: Write) -> Write:
     """Combine two writes of a document. Removing a new one leaves the check that there was none."""
     is_void = second.op == WriteOp.DELETE and first.expect == (0,)
     return replace(second, op=WriteOp.CHECK if is_void else second.op, expect=first.expect)

@@ -17,6 +17,7 @@ from themis_server.query.store import Collection
 from themis_server.query.writes.key_numbers import KeyNumbers
 
 _KEY_SEED_BITS: Final = 128
+_PROGRESS_STEP: Final = 1000
 
 WriteId = tuple[str, bytes, int]
 """Identifies a write across evaluations: its collection, its uuid, and the hash of its JSON without defaults."""
@@ -67,6 +68,13 @@ class WriteContext:
         self.limits = self.store.transaction_limits
         self.summary = summary
         self.findings = Findings(run.key_random)
+        self._reported = 0
+
+    def report_progress(self, writes: int) -> None:
+        """Earn the query time for the writes that it has buffered, once however often it is evaluated."""
+        if writes >= self._reported + _PROGRESS_STEP:
+            self.store.commits.extend_time_limit(writes - self._reported)
+            self._reported = writes
 
     @cached_property
     def key_numbers(self) -> KeyNumbers:

@@ -12,7 +12,7 @@ and no other request can resume it.
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from hashlib import blake2b
 from typing import Any, Final, NamedTuple
 
@@ -149,6 +149,18 @@ def committed_result(run: Run, rows: bytes, prefix: bytes) -> Result:
     return Result(run.stats, warnings, compress_rows([rows]), placeholder_prefix=prefix if prefix in rows else b"")
 
 
+def streamed_result(run: Run, rows: Iterable[Any]) -> Result:
+    """Return the result of a query whose rows need not fit in memory."""
+    return Result(run.stats, [(int(number), detail) for number, detail in run.warnings], compress_rows(_array(rows)))
+
+
+def _array(rows: Iterable[Any]) -> Iterator[bytes]:
+    yield b"["
+    for number, row in enumerate(rows):
+        yield b"," + exact_json.encode(row) if number else exact_json.encode(row)
+    yield b"]"
+
+
 def finished_record(seed: int, now_ms: int, result: Result) -> bytes:
     """Return the record of a query that has ended."""
     return _encode(_Record(seed, now_ms, result=result))
@@ -182,6 +194,10 @@ class Journal:
     def receipt(self, result: Result) -> Receipt:
         """Return the record with which a commit finishes the journal."""
         return Receipt(self._key, self._fingerprint, finished_record(self.record.seed, self.record.now_ms, result))
+
+    def empty_receipt(self) -> Receipt:
+        """Return what tells a large transaction where its record will be."""
+        return Receipt(self._key, self._fingerprint, b"")
 
     def recorded_versions(self) -> list[int]:
         """Return the versions of the commit that finished the journal. They are stored beside the record."""

@@ -28,11 +28,15 @@ class LargeDocuments:
             if len(self._sizes) >= _LISTED_MAX:
                 self._unlisted_bytes = sum(self._sizes.values()) // len(self._sizes)
 
+    def size_of(self, pending: PendingWrite) -> int:
+        """Return the size of the document that a write replaces, if it is large."""
+        return self._sizes.get(pending.uuid, self._unlisted_bytes)
+
     def split(self, batch: Sequence[PendingWrite]) -> Iterator[Sequence[PendingWrite]]:
         """Yield the parts of a batch."""
         start = total = 0
         for at, pending in enumerate(batch if self._sizes else ()):
-            size = self._sizes.get(pending.uuid, self._unlisted_bytes)
+            size = self.size_of(pending)
             if total and total + size > REPLACED_BYTES_MAX:
                 yield batch[start:at]
                 start, total = at, 0

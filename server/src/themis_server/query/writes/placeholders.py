@@ -11,11 +11,15 @@ from collections.abc import Sequence
 from random import Random
 from typing import Final
 
+from themis_server.query.buffers.compact import Vector
+
 PREFIXES: Final = range(8 * 10**13, 9 * 10**13)
+LARGE_PREFIXES: Final = range(8 * 10**12, 9 * 10**12)
+"""They leave room for the positions of a large transaction."""
 _DIGITS: Final = 19
 """Placeholders exceed every real version, and fit a signed 64-bit integer."""
 _POSITION_DIGITS: Final = 5
-_MARKED: Final = re.compile(rb'((?<!\\)")?\0(\d{5})(")?')
+_MARKED, _MARKED_LARGE = [re.compile(rb'((?<!\\)")?\0(\d{%d})(")?' % digits) for digits in (5, 6)]
 
 
 def random_prefix(random: Random) -> int:
@@ -44,7 +48,7 @@ def placeholder_pattern(prefix: int) -> str:
     return f"{prefix}[0-9]{{{_POSITION_DIGITS}}}"
 
 
-def with_revisions(json: bytes, prefix: bytes, versions: Sequence[int]) -> bytes:
+def with_revisions(json: bytes, prefix: bytes, versions: Sequence[int] | Vector) -> bytes:
     """Replace placeholders with the committed versions, by position; with null, if the document was removed again."""
 
     def revision(found: re.Match[bytes]) -> bytes:
@@ -55,4 +59,7 @@ def with_revisions(json: bytes, prefix: bytes, versions: Sequence[int]) -> bytes
         return b"%b%b%b" % (opening, b"%d" % version if version else b"", closing)
 
     # The prefix becomes a byte that JSON never contains, so that one compiled pattern serves all queries.
-    return _MARKED.sub(revision, json.replace(prefix, b"\0")) if prefix in json else json
+    if prefix not in json:
+        return json
+    marked = _MARKED_LARGE if int(prefix) in LARGE_PREFIXES else _MARKED
+    return marked.sub(revision, json.replace(prefix, b"\0")).replace(b"\0", prefix)

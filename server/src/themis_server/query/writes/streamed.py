@@ -45,6 +45,7 @@ class StreamedWrites(WriteSet):
     def __init__(self, context: WriteContext, log: WriteLog, remainder: Remainder | None) -> None:
         super().__init__(context)
         self.remainder = remainder
+        self.large_documents = None if remainder is None else remainder.large_documents
         self.before_images_room = log.room
         self._log = log
 

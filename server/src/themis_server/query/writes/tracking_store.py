@@ -178,8 +178,8 @@ class TrackingStore:
                     page = [pair for pair in page if pair[0] not in remainder.done]
                 if self._is_tracking:
                     seen.record_reads([uuid for uuid, _ in page], [values.version_of(stored) for _, stored in page])
-            if remainder is not None:
-                remainder.large_documents.record(page)
+            if self.writes is not None and self.writes.large_documents is not None and self._is_written(collection):
+                self.writes.large_documents.record(page)
             if page:
                 yield page
 
@@ -243,7 +243,8 @@ class TrackingStore:
     def fetch_to_write(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Like `fetch`, for the writes that replace these versions."""
         assert self.writes is not None
-        return self._fetch(collection, uuids, self.writes.fetch, self._key_reads)
+        reads = None if self.writes.validates_own_reads else self._key_reads
+        return self._fetch(collection, uuids, self.writes.fetch, reads)
 
     def record_key_reads(self, collection: Collection, uuids: Sequence[bytes], found: Iterable[bytes | None]) -> None:
         """Record lookups by key that were served as part of a scan."""

@@ -21,13 +21,14 @@ from msgspec.structs import replace
 from themis_server.query.buffers.compact import ABSENT, UuidMap
 from themis_server.query.buffers.records import Records
 from themis_server.query.commit.constraints import Constraints
-from themis_server.query.commit.retries import needs_revisions
+from themis_server.query.commit.retries import needs_revisions, too_many_writes
 from themis_server.query.indexing.constraint_values import constrained_values
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
 from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.key_numbers import KeyNumbers
+from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.missed_searches import SearchValidator
 from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.placeholders import first_placeholder, numbers_in
@@ -100,6 +101,10 @@ class WriteSet(ABC):
     checked_prefix = b""
     """Its `Run.placeholder_prefix`. Empty if it has real revisions, or will not be committed."""
     remainder: Remainder | None = None
+    large_documents: LargeDocuments | None = None
+    """Set if it divides its writes by the size of what they replace."""
+    validates_own_reads = False
+    """Whether the documents that it replaces are too many for the read set. Their records validate them anyway."""
     sources: SourceRows | None = None
     """Set if the plan tracks its source rows."""
 
@@ -124,6 +129,10 @@ class WriteSet(ABC):
         """Whether the inserts of an UPSERT need their searches. A serializable query validates all reads anyway."""
         limits, allows_phantoms = self._query.limits, self._query.summary.allows_phantoms
         return limits is not None and self._run.recorder is None and not allows_phantoms
+
+    def too_many_rows(self) -> Exception:
+        """Return the exception for more than `rows_max` documents."""
+        return too_many_writes(self.rows_max)
 
     def target(self, collection: Collection) -> WrittenCollection:
         """Return the entry of a collection, which is added if necessary."""

@@ -102,6 +102,8 @@ class ReadRequirement(NamedTuple):
     """`Shard.ranges_since` in the topology that routed the read; 0 if it may be served whatever the shard owns."""
     is_stamped: bool = False
     """Whether it is one of several reads that must show whole transactions, and so needs a `ReadStamp`."""
+    large: Collection[int] | None = None
+    """Without `collections`: those in which it waits for large intents, which take long; None for any."""
 
 
 _STRONG_READ: Final = ReadRequirement()
@@ -317,13 +319,18 @@ def _is_misrouted(ownership: ShardOwnership, need: ReadRequirement) -> bool:
 
 def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[Intent]:
     """Return the intents that must be resolved before a read. An eventual read waits only for those in its session."""
-    found = [one for one in intents if one.written and (need.level != Level.EVENTUAL or one.version <= need.version)]
+    found = [
+        one
+        for one in intents
+        if (one.written or one.is_sealed) and (need.level != Level.EVENTUAL or one.version <= need.version)
+    ]
     if found and need.entity_keys:
         size, keys = _ENTITY_KEY_BYTES, need.entity_keys
         wanted = {keys[at : at + size] for at in range(0, len(keys), size)}
-        return [intent for intent in found if not intent.written.isdisjoint(wanted)]
+        return [intent for intent in found if intent.may_write(wanted)]
     if need.collections is None:
-        return found
+        large = need.large
+        return [one for one in found if large is None or not (one.is_large and one.collections.isdisjoint(large))]
     return [intent for intent in found if not intent.collections.isdisjoint(need.collections)]
 
 

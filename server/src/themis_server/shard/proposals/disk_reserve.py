@@ -19,6 +19,7 @@ from themis_server.statemachine.command import (
     Mutate,
     Prepare,
     Push,
+    RenewReservation,
     Resolve,
     SetIndexes,
     SetSchema,
@@ -33,7 +34,7 @@ from themis_server.statemachine.move_commands import PurgeRows
 _BACKUPS: Final = "/backups/"
 """The state of the backup schedule, for whose next backup a drop may wait."""
 _REMOVALS: Final = (CancelIngest, DropCollection, ExpirePoints, ExpireTransactions, SetIndexes, TrimEvents)
-_PREREQUISITES: Final = (Push, Resolve, SetSchema, SetWriteFence)
+_PREREQUISITES: Final = (Push, RenewReservation, Resolve, SetSchema, SetWriteFence)
 
 _decode: Final = msgspec.msgpack.Decoder(Command).decode
 

@@ -19,7 +19,7 @@ from themis_server.clock import Clock
 from themis_server.errors import lock_timeout, reservation_timeout
 from themis_server.shard.consistency.apply_notifier import ApplyNotifier
 from themis_server.shard.consistency.read_guard import View
-from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result
+from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result, Stage
 from themis_server.statemachine.intents import Intent, Locks, locks_of
 from themis_server.statemachine.read_checks import RangeLocks, overlap
 
@@ -48,6 +48,15 @@ class _Waiter:
             or intent.locks.conflict_with(self.locks)
             or (intent.is_reservation and overlap(intent.ranges, self.reserved))
         ) and not intent.yields_to(self.command)
+
+    def waits_long_for(self, intent: Intent) -> bool:
+        """Whether the command must release its locks, and can then wait for an intent without using up its retries.
+
+        A large transaction keeps its locks against all but an older large one.
+        """
+        if isinstance(self.command, Stage):
+            return intent.is_large and intent.priority < self.priority
+        return intent.is_reservation or intent.is_large
 
     def competes_with(self, other: _Waiter) -> bool:
         if self.locks.conflict_with(other.locks):
@@ -97,7 +106,7 @@ class LockQueue:
         finally:
             self._waiters.remove(waiter)
             self._applied.notify()
-        if any(intent.is_reservation and waiter.is_blocked_by(intent) for intent in self._view.intents):
+        if any(waiter.waits_long_for(intent) and waiter.is_blocked_by(intent) for intent in self._view.intents):
             raise reservation_timeout(self._shard_id)
         raise lock_timeout(self._shard_id)
 

@@ -82,6 +82,8 @@ class ReadPart(msgspec.Struct, array_like=True, frozen=True):
     version: _Count
     entity_keys: Annotated[bytes, Meta(min_length=ENTITY_KEY_BYTES, max_length=ENTITY_KEY_BYTES * KEYS_MAX)]
     is_stamped: bool = False
+    staged_by: bytes = b""
+    """The large transaction that reads, and so sees what it has staged."""
 
     def __post_init__(self) -> None:
         """Reject a partial key (msgspec turns the error into a ValidationError)."""

@@ -17,7 +17,7 @@ from themis_server.storage import values
 def watermark(replica: Replica) -> int:
     """Return the sequence number up to which the logs are final. Transactions commit in any order."""
     applied = replica.view.version  # first: the intents then include all that are open up to it
-    return min([applied, *[intent.version - 1 for intent in replica.view.intents if intent.appends]])
+    return min([applied, *[intent.sequence - 1 for intent in replica.view.intents if intent.appends]])
 
 
 class StoredLog:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.snapshot_wire import OpenIntent
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Resolve, encode_command, encode_entry
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.intents import is_committed, load_intents
+from themis_server.statemachine.intents import is_committed, load_intent, load_intents
 from themis_server.storage.engine import Overlay, Reader
 
 
@@ -16,7 +17,7 @@ def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
     """Return a version for each shard, below which no later view has an intent that writes."""
     # The version is read first, because intents are published before it.
     return {
-        replica.group: min([replica.view.version + 1, *[one.version for one in replica.view.intents if one.written]])
+        replica.group: min([replica.view.version + 1, *[one.version for one in replica.view.intents if one.writes]])
         for replica in replicas
     }
 
@@ -28,7 +29,7 @@ def find_open(view: Reader, floors: Mapping[int, int]) -> tuple[OpenIntent, ...]
             OpenIntent(group, version, intent.transaction, intent.home)
             for group, floor in floors.items()
             for version, intent in load_intents(view, group, floor)
-            if intent.changes
+            if intent.changes or intent.large is not None
         ]
     )
 
@@ -38,6 +39,11 @@ def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, 
     return tuple([one for one in intents if is_committed(view, one.home, one.transaction, one.group, one.version)])
 
 
+def large_transaction_under_way() -> Rejected:
+    """Return the error that repeats a round. Unlike others, a large intent cannot be resolved in memory."""
+    return Rejected(Reason.BUSY, "a large transaction is being applied")
+
+
 def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
     """Return, by group, the state after committed intents are resolved. Nothing is stored.
 
@@ -45,6 +51,8 @@ def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
     """
     versions: dict[int, dict[bytes, list[int]]] = {}
     for intent in intents:
+        if load_intent(Overlay(view), intent.group, intent.version).large is not None:
+            raise large_transaction_under_way()
         versions.setdefault(intent.group, {}).setdefault(intent.transaction, []).append(intent.version)
     states: dict[int, Overlay] = {}
     for group, by_transaction in versions.items():

@@ -130,6 +130,8 @@ class SnapshotViews:
                 limit=VIEWS_MAX,
                 retry_after_s=1,
             )
+        if any([intent.is_sealed for group in step.groups for intent in self._leader(group).view.intents]):
+            raise snapshot_intents.large_transaction_under_way()
         self._terms = {holder: terms for holder, terms in self._terms.items() if holder in self.hold.holders}
         self._terms[snapshot] = {group: self._leader(group).view.term for group in step.groups}
         self.hold.acquire(snapshot)

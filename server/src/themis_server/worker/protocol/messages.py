@@ -68,10 +68,10 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     idempotency_key: str | None = None
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which only the node can serve."""
-    atomic: bool = False
+    in_batches: bool = False
     transaction_limits: TransactionLimits | None = None
     runtime_per_write_s: float = 0.0
-    """What each document written in parts adds to `runtime_s`."""
+    """What each document written adds to `runtime_s`."""
     slot: int | None = None
     """`shards` are those of the collections in this slot; None: of hashed ones."""
     scatters: bool = False
@@ -351,6 +351,12 @@ class StampView(msgspec.Struct, array_like=True, frozen=True, tag=140):
     is_unread: bool
 
 
+class ReportFracture(msgspec.Struct, array_like=True, frozen=True, tag=141):
+    """The snapshot holds part of a large transaction in a collection that the query needs. The request fails."""
+
+    number: int
+
+
 class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     """The readable shards. `installs` maps each shard's number to how often its state was replaced.
 
@@ -559,6 +565,7 @@ Request = (
     | ValidateSnapshot
     | OpenFallbackSnapshot
     | StampView
+    | ReportFracture
     | FindRing
     | ColumnRequest
     | WatchSearchIndex

@@ -11,7 +11,7 @@ from themis_server.query.store import Collection
 from themis_server.storage.placement import slot_of
 from themis_server.worker.protocol import replies
 from themis_server.worker.protocol.channel import Channel
-from themis_server.worker.protocol.messages import OpenFallbackSnapshot, ShardsRequest, StampView
+from themis_server.worker.protocol.messages import OpenFallbackSnapshot, ReportFracture, ShardsRequest, StampView
 from themis_server.worker.reads.snapshot import Snapshot
 
 _fallback_shards = msgspec.msgpack.Decoder(list[int] | None)
@@ -78,6 +78,8 @@ class QueryView:
         """The replicas of a node lag differently, so a view may have only a part of a transaction."""
         for _ in range(_ATTEMPTS_MAX):
             snapshot, self._covers_any = self._open_snapshot(), False
+            if snapshot is not None and _is_unsettled(snapshot, snapshot.info.collections):
+                continue  # the next barrier waits for it
             if snapshot is None or not snapshot.info.needs_stamps:
                 return snapshot
             if self._stamp(snapshot, snapshot.info.collections, is_unread=True):
@@ -92,10 +94,15 @@ class QueryView:
     def admit(self, collection: Collection) -> None:
         """Precede the first read of a collection."""
         self._has_left |= self._slot is not None and not self.has_own_placement(collection)
-        self.cover_any()
+        self.cover_any([collection.id])
 
-    def cover_any(self) -> None:
-        """Validate an open snapshot for every collection, also for those that the query has not found yet."""
+    def cover_any(self, certain: Sequence[int] | None = None) -> None:
+        """Validate an open snapshot for every collection, also for those that the query has not found yet.
+
+        A large transaction takes long, so it counts only in those that are `certain` to be read, if they are known.
+        """
+        if self.is_open and self.snapshot is not None and _is_unsettled(self.snapshot, certain):
+            self._channel.call(ReportFracture(self._channel.next_number()))
         snapshot = self.snapshot if self.is_open and self.reads_whole and not self._covers_any else None
         if snapshot is not None and (snapshot.info.needs_stamps or self._has_left):
             self._stamp(snapshot, None, is_unread=False)
@@ -116,3 +123,7 @@ class QueryView:
             request = ShardsRequest(self._channel.next_number(), collection.id)
             self._shards[slot] = replies.NUMBERS.decode(self._channel.call(request))
         return self._shards[slot]
+
+
+def _is_unsettled(snapshot: Snapshot, collections: Sequence[int] | None) -> bool:
+    return bool(snapshot.unsettled) and (collections is None or not snapshot.unsettled.isdisjoint(collections))

@@ -19,7 +19,7 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable
 from themis_server.security.data_keys import DataKeys
-from themis_server.statemachine.committed_intents import with_committed
+from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
 from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
@@ -79,6 +79,8 @@ class Snapshot:
         """The collections that may have column files."""
         self.info = SnapshotInfo(0, {})
         """What the node said when it was opened."""
+        self.unsettled = frozenset[int]()
+        """The collections that it shows with only a part of a large transaction."""
         self._unresolved: tuple[Snapshot, OverlaidPages] | None = None
 
     def stamps(self, collections: Collection[int] | None) -> list[ReadStamp]:
@@ -88,11 +90,12 @@ class Snapshot:
 
     def with_committed(self, floors: Mapping[int, int]) -> Snapshot:
         """Return the snapshot with whole transactions; see `statemachine.committed_intents`."""
-        state = with_committed(self._state, {shard: floors[shard] for shard in floors.keys() & self.shards})
+        floors = {shard: floors[shard] for shard in floors.keys() & self.shards}
+        self.unsettled, state = unsettled_collections(self._state, floors), with_committed(self._state, floors)
         if not isinstance(state, OverlaidPages):
             return self
         whole = Snapshot(state, self.shards, self.columns, self._placement)
-        whole.info, whole._unresolved = self.info, (self, state)
+        whole.info, whole.unsettled, whole._unresolved = self.info, self.unsettled, (self, state)
         return whole
 
     @property

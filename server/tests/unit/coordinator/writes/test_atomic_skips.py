@@ -47,7 +47,7 @@ async def test_a_row_is_written_if_the_cause_of_its_violation_goes_first(write, 
                 await db.transact(concurrent)
 
         text = f"LET done = ({write} OPTIONS {{ignoreErrors: true}} RETURN 1) INSERT {{}} INTO log RETURN LENGTH(done)"
-        output = await db.query(text, on_request=interfere, atomic=True, validates_reads=True)
+        output = await db.query(text, on_request=interfere, validates_reads=True)
 
         assert next(seen) > nth
         assert (output.rows, output.warnings, len(await db.rows("log"))) == ([written], [], 2)
@@ -63,6 +63,6 @@ async def test_the_first_row_with_a_free_value_and_a_parent_is_written(monkeypat
         await db.transact({"parents/p0": {}} | {f"children/c{n}": {"n": n} for n in range(8)})
         text = "FOR i IN 0..59 INSERT {n: i % 11, up: CONCAT('p', i % 2)} INTO children OPTIONS {ignoreErrors: true}"
 
-        output = await db.query(f"{text} RETURN i", atomic=True, validates_reads=True)
+        output = await db.query(f"{text} RETURN i", validates_reads=True)
 
         assert (output.rows, output.warnings) == ([8, 10, 20], [])

@@ -1,13 +1,14 @@
 """UPSERTs whose search an index serves insert once, on five nodes and under every commit policy."""
 
 import asyncio
+from functools import partialmethod
 from itertools import count, product
 
 import pytest
 import pytest_asyncio
 
 from server.tests.unit.coordinator.database import Database, is_commit
-from server.tests.unit.coordinator.query_cluster import five_nodes
+from server.tests.unit.coordinator.query_cluster import QueryNode, five_nodes
 from server.tests.unit.coordinator.test_transaction_queries import App
 from server.tests.unit.gateway.references import foreign_key
 from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
@@ -36,7 +37,9 @@ async def app(tmp_path_factory):
 
 @pytest.fixture(autouse=True)
 def small_transactions(monkeypatch):
+    """Larger statements write in batches, unless a test says otherwise."""
     monkeypatch.setattr(committer, "WRITES_MAX", 4)
+    monkeypatch.setattr(QueryNode, "run", partialmethod(QueryNode.run, in_batches=True))
 
 
 def upsert(search, rows, rest=""):
@@ -105,6 +108,14 @@ async def test_every_node_counts_each_row_once(app, policy):
     searches = [*SEARCHES, "exact", "exact"]
     await asyncio.gather(*[node.run(upsert(one, rows, rest), c) for node, one in zip(app.nodes, searches, strict=True)])
     assert await counters(app, c) == [5] * rows
+
+
+@pytest.mark.parametrize("search", SEARCHES)
+async def test_large_and_small_transactions_count_each_row_once(app, search):
+    c, sizes = await app.bookings(), (6, 6, 3, 6, 3)
+    rivals = zip(app.nodes, sizes, strict=True)
+    await asyncio.gather(*[node.run(upsert(search, rows), c, in_batches=False) for node, rows in rivals])
+    assert await counters(app, c) == [5, 5, 5, 3, 3, 3]
 
 
 @pytest.mark.parametrize(

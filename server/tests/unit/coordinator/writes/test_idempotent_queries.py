@@ -2,6 +2,7 @@
 
 import asyncio
 import signal
+from functools import partial
 from itertools import count
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
@@ -97,7 +98,7 @@ async def test_a_key_needs_no_worker_and_in_one_shard_no_entry(server, monkeypat
         PATCH,
         INSERT,
         TAKE.replace("@n", "0"),
-        "FOR j IN jobs REMOVE j IN jobs RETURN 1 / j.n",
+        "FOR j IN jobs REMOVE j IN jobs RETURN WARN(j.n, 'none')",
         "INSERT {_key: 'new'} INTO jobs",
         "REMOVE 'j1' IN jobs",
         "LET j = DOCUMENT('jobs/j1') FILTER ASSERT(j.n == 0, 'taken') UPDATE j WITH {n: 1} IN jobs",
@@ -184,7 +185,8 @@ async def test_a_statement_that_creates_its_colocated_namespace_writes_once(serv
     app, slot = App(server), next(_numbers) + 1000
     server.node.catalog.default_slot = lambda: slot
 
-    assert await app.run(text, "k") == await app.run(text, "k")
+    run = partial(app.run, text, "k", in_batches=text != INSERT)
+    assert await run() == await run()
     assert len(await app.jobs()) == 1
 
 

@@ -1,8 +1,9 @@
-"""Queries that exceed one transaction, through the real gateway: their result must not depend on their size."""
+"""Queries that write in batches, through the real gateway: their result must not depend on their size."""
 
 import asyncio
 from collections import Counter
 from contextlib import asynccontextmanager
+from functools import partial
 from itertools import count
 from random import Random
 
@@ -15,7 +16,7 @@ from server.tests.unit.query.helpers import tight_space
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.query.buffers import compact, records
-from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
+from themis_server.query.errors import QueryError, RefusedWriteError, UnsupportedError
 from themis_server.worker.protocol.channel import RequestError
 from themis_server.worker.protocol.messages import Fetch
 from themis_server.worker.protocol.write_messages import DocumentLock, RequirementsRequest
@@ -176,24 +177,6 @@ async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, 
 
 
 @pytest.mark.parametrize(
-    ("text", "inserted"),
-    [
-        ("LET a = (FOR j IN jobs REMOVE j IN jobs @ RETURN OLD) INSERT {v: SUM(a[*].n)} INTO log", [105]),
-        ("FOR j IN jobs REMOVE j IN jobs COLLECT AGGREGATE v = SUM(j.n) INSERT {v} INTO log @", [105]),
-        ("FOR j IN jobs REMOVE j IN jobs FOR i IN 1..(j.n == 1 ? 9 : 1) INSERT {v: 1} INTO log @", [1] * 22),
-        ("FOR j IN jobs REMOVE j IN jobs INSERT OLD INTO done INSERT {v: LENGTH(MD5(NEW))} INTO log @", [32] * JOBS),
-    ],
-)
-async def test_split_rows_runs_a_move_that_is_otherwise_refused(text, inserted):
-    async with database() as db:
-        with pytest.raises(QueryError, match="splitRows"):
-            await db.query(text.replace("@", ""), writes_max=FEW)
-        output = await db.query(text.replace("@", "OPTIONS {splitRows: true}"), writes_max=FEW)
-        assert output.execution.stats.writes_in_parts
-        assert (await db.rows("jobs"), [row["v"] for row in (await db.rows("log")).values()]) == ({}, inserted)
-
-
-@pytest.mark.parametrize(
     ("text", "transaction_writes"),
     [
         ("FOR j IN jobs FILTER j.n != 3 REMOVE j IN jobs", 1),
@@ -215,7 +198,7 @@ async def test_a_cascade_beyond_the_depth_of_a_transaction_is_refused_only_with_
     async with database(CASCADE) as db:
         monkeypatch.setattr(violations, "CASCADE_DEPTH_MAX", 2)
         with pytest.raises(RefusedWriteError, match="cascades beyond one transaction"):
-            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done")
+            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done", in_batches=True)
         assert len(await db.rows("jobs")) == JOBS
         monkeypatch.setattr(transaction, "WRITES_MAX", 7)
         await db.query("FOR k IN ['j2', 'j3'] REMOVE k IN jobs", writes_max=7)
@@ -227,7 +210,7 @@ async def test_a_removal_whose_cascade_exceeds_a_transaction_comes_after_that_of
     async with database(CASCADE) as db:
         monkeypatch.setattr(*limit)
         text = "FOR k IN ['j1', 'j14'] REMOVE k IN jobs RETURN OLD.n"
-        output = await db.query(text, writes_max=transaction.WRITES_MAX)
+        output = await db.query(text, writes_max=transaction.WRITES_MAX, in_batches=True)
         assert (output.rows, output.execution.stats.writes_executed, await db.rows("jobs")) == ([1, 14], 2, {})
 
 
@@ -361,13 +344,16 @@ async def test_a_query_that_computes_with_new_revisions_is_checked_first_and_mov
             await db.contents(),
             "FOR j IN jobs UPDATE j WITH {a: 1} IN jobs INSERT {n: @, of: MD5(NEW) && NEW} INTO done",
         )
+        query = partial(db.query, writes_max=writes_max, in_batches=True)
+        with pytest.raises(UnsupportedError, match="set in_batches"):
+            await query(audit.replace("@", "j.n"), in_batches=False)
         with pytest.raises(RefusedWriteError):
-            await db.query(audit.replace("@", "j.n % 13"), writes_max=writes_max)
+            await query(audit.replace("@", "j.n % 13"))
         with pytest.raises(UnsupportedError, match="moves data"):
-            await db.query(MOVES[0].replace("RETURN NEW.n", "INSERT {of: MD5(NEW)} INTO log"), writes_max=writes_max)
+            await query(MOVES[0].replace("RETURN NEW.n", "INSERT {of: MD5(NEW)} INTO log"))
         assert await db.contents() == before
-        output = await db.query(audit.replace("@", "j.n"), writes_max=writes_max)
-        assert output.warnings == [Number.NOT_IMPLEMENTED]
+        output = await query(audit.replace("@", "j.n"))
+        assert (output.warnings, output.execution.stats.writes_in_parts) == ([], True)
         assert (await db.query("FOR d IN done RETURN d.of == DOCUMENT(d.of._id)")).rows == [True] * JOBS
 
 
@@ -402,7 +388,7 @@ async def test_a_move_commits_together_with_the_new_revisions_that_it_stores(wri
 async def test_a_unique_index_claims_the_committed_revision(writes_max):
     async with database() as db:
         log = "INSERT {n: CONCAT(NEW._key, NEW._rev)} INTO done"
-        await db.query(f"FOR j IN jobs UPDATE j WITH {{}} IN jobs {log}", writes_max=writes_max)
+        await db.query(f"FOR j IN jobs UPDATE j WITH {{}} IN jobs {log}", writes_max=writes_max, in_batches=True)
         with pytest.raises(RefusedWriteError, match="already has n"):
             await db.query("INSERT {n: CONCAT('j1', DOCUMENT('jobs/j1')._rev)} INTO done", seed=1)
 

@@ -1,8 +1,10 @@
-"""Deletes whose cascades exceed one transaction, which here holds 8 writes."""
+"""Deletes whose cascades exceed a small transaction, which here holds 8 writes.
+
+They are those of the node itself, as for expiry, and so become jobs if a large transaction holds too few as well.
+"""
 
 import asyncio
 from contextlib import asynccontextmanager
-from dataclasses import replace
 from itertools import count
 from random import Random
 
@@ -21,6 +23,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.cascades import resumer
 from themis_server.gateway.transactions.cascades.job import CascadeJob
+from themis_server.gateway.transactions.large import transaction as large
 from themis_server.jobs import ownership
 from themis_server.query.errors import RefusedWriteError
 from themis_server.shard.background.schema_validation import SchemaScanner
@@ -38,6 +41,13 @@ TREE = ("trips", "legs", "points", "notes")
 def small_transactions(monkeypatch):
     monkeypatch.setattr(transaction, "WRITES_MAX", FEW)
     monkeypatch.setattr("themis_server.gateway.transactions.service._CHUNK_ITEMS", FEW)
+    monkeypatch.setattr(large, "LARGE_WRITES_MAX", 1)
+
+
+@pytest.fixture(params=["job", "atomic"])
+def both_ways(request, small_transactions, monkeypatch):
+    if request.param == "atomic":
+        monkeypatch.setattr(large, "LARGE_WRITES_MAX", 1000)
 
 
 @pytest.fixture
@@ -86,18 +96,6 @@ async def finished(node):
     await asyncio.gather(*[one.task for one in node.gateway.cascades.running])
 
 
-async def test_a_node_can_refuse_large_cascades(db):
-    await trips(db)
-    before, service = await contents(db), db.node.gateway.cascades.context.service
-    service.limits = replace(service.limits, allows_large_cascades=False)
-    with pytest.raises(ThemisServerError) as deleted:
-        await db.delete("trips/a")
-    with pytest.raises(RefusedWriteError) as removed:
-        await db.query("FOR t IN trips SORT t._key DESC REMOVE t IN trips", writes_max=FEW)
-    assert deleted.value.code == removed.value.refusal.code == ErrorCode.TRANSACTION_TOO_LARGE
-    assert await contents(db) == before
-
-
 ACTIONS = {"a": CASCADE, "b": CASCADE, "r": RESTRICT, "s": SET_NULL}
 
 
@@ -113,6 +111,7 @@ def without(rows, root):
 
 
 @pytest.mark.parametrize("seed", sample(list(range(24))))
+@pytest.mark.usefixtures("both_ways")
 async def test_any_graph_of_references_ends_as_in_one_transaction(db, seed):
     random, rows = Random(seed), {"0": {}, "1": {}}
     for n in range(2, 40):  # cycles stay within blocks of five rows
@@ -141,6 +140,7 @@ async def test_a_cycle_beyond_one_transaction_is_refused_before_any_write(db):
     assert not await db.rows("ring")
 
 
+@pytest.mark.usefixtures("both_ways")
 async def test_a_restriction_far_below_and_a_transaction_refuse_it_before_any_write(db):
     expected = await trips(db)
     await db.put("bills/x", up=7)
@@ -158,6 +158,7 @@ async def test_a_restriction_far_below_and_a_transaction_refuse_it_before_any_wr
     assert await contents(db) == expected
 
 
+@pytest.mark.usefixtures("both_ways")
 async def test_a_child_that_cannot_lose_its_reference_refuses_it(db):
     await trips(db)
     await db.define("notes", foreign_key("up", "legs", SET_NULL), schema={"dependentRequired": {"pin": ["up"]}})
@@ -167,6 +168,7 @@ async def test_a_child_that_cannot_lose_its_reference_refuses_it(db):
     assert await contents(db) == before
 
 
+@pytest.mark.usefixtures("both_ways")
 async def test_a_vertex_goes_with_its_edges_and_their_unique_values(db):
     await db.graph(("people",), ("people",))
     await db.unique("knows", "n")
@@ -295,6 +297,7 @@ async def test_no_orphan_is_visible_on_five_nodes_while_writers_add_children(pla
         assert len(sizes) > 1, "the checker saw no change"
 
 
+@pytest.mark.usefixtures("both_ways")
 async def test_change_images_and_global_indexes_follow_every_step(db):
     left = await trips(db)
     index = await declare(db.node, "up", collection="points")

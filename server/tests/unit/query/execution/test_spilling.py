@@ -273,7 +273,7 @@ def test_writes_are_those_of_a_query_in_memory(text: str, writes_max: int, tmp_p
     for store in stores:
         store.transaction_limits = TransactionLimits(writes_max, 8 << 20, 1 << 20, 16 << 20)
 
-    expected, found = run_query(text, stores[0]), spilled(text, stores[1], tmp_path)
+    expected, found = run_query(text, stores[0], in_batches=True), spilled(text, stores[1], tmp_path, in_batches=True)
 
     assert exact(found.rows) == exact(expected.rows)
     assert len(found.rows) >= 300
@@ -284,14 +284,14 @@ def test_writes_are_those_of_a_query_in_memory(text: str, writes_max: int, tmp_p
 
 def test_an_update_that_cannot_be_atomic_finds_out_without_reading_everything() -> None:
     store = filled()
-    store.transaction_limits = TransactionLimits(50, 8 << 20, 1 << 20, 16 << 20)
+    store.transaction_limits = TransactionLimits(5, 8 << 20, 1 << 20, 16 << 20, 50)
     before = dict(store.stored["things"])
 
-    with pytest.raises(QueryError, match="must be atomic"):
-        run_query("FOR d IN things UPDATE d WITH {n: 0} IN things", store, atomic=True)
+    with pytest.raises(QueryError, match="more than 50 documents"):
+        run_query("FOR d IN things UPDATE d WITH {n: 0} IN things", store)
 
     assert store.stored["things"] == before
-    assert store.asked == ["scan things", "fetch 51 of things"]
+    assert store.asked == ["scan things"] * 2
 
 
 @pytest.mark.parametrize("few", [1000, 0], ids=["whole index", "index gives up"])

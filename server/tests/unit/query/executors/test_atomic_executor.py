@@ -22,7 +22,7 @@ from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.errors import Number, QueryError, RefusedWriteError, UnsupportedError
+from themis_server.query.errors import QueryError, RefusedWriteError, UnsupportedError
 from themis_server.query.writes.placeholders import with_revisions
 
 
@@ -56,25 +56,19 @@ def test_a_query_that_fails_writes_nothing(text: str) -> None:
 
 
 @pytest.mark.parametrize(("limit", "fits"), [("writes_max", 24), ("bytes_max", 12 * len('{"n":1}{}'))])
-def test_beyond_a_limit_a_query_writes_in_parts_or_fails(limit: str, fits: int) -> None:
+def test_beyond_the_limit_a_query_fails_unless_it_asks_for_batches(limit: str, fits: int) -> None:
     text = "FOR d IN c REPLACE d WITH {n: d.n + 1} IN c INSERT {} INTO log"
-    told = run_query(text, bank(**{limit: fits}), atomic=True)
-    assert (told.warnings, told.execution.stats.writes_in_parts) == ([], False)
+    assert not run_query(text, bank(**{limit: fits}), in_batches=True).execution.stats.writes_in_parts
 
-    store = bank(**{limit: fits - 1})
-    with pytest.raises(QueryError, match=f"must be atomic, but writes more than {fits - 1}") as raised:
-        run_query(text, store, atomic=True, idempotency_key="once")
-    assert (raised.value.number, store.stored["log"]) == (Number.RESOURCE_LIMIT, {})
+    store = bank(**{limit: fits - 1, f"large_{limit}": fits - 1})
+    with pytest.raises(RefusedWriteError, match=f"writes more than {fits - 1} .* set in_batches") as raised:
+        run_query(text, store)
+    assert (raised.value.refusal.code, store.stored["log"]) == ("transaction_too_large", {})
     for _ in range(2):
-        told = run_query(text, store, fail_on_warning=True, idempotency_key="once")
-        assert (told.warnings, told.execution.stats.writes_in_parts) == ([Number.RESOURCE_LIMIT], True)
+        told = run_query(text, store, in_batches=True, idempotency_key="once")
+        assert (told.warnings, told.execution.stats.writes_in_parts) == ([], True)
         assert (told.execution.stats.writes_executed, len(store.stored["log"])) == (24, 12)
         assert rows("FOR d IN c RETURN DISTINCT d.n", store) == [1]
-
-
-def test_without_transactions_a_query_says_that_it_writes_in_parts() -> None:
-    told = run_query("INSERT {} INTO log", counters())
-    assert "before all nodes had release 0.4" in told.execution.run.warnings[0][1]
 
 
 @pytest.mark.medium
@@ -100,7 +94,7 @@ def test_a_query_sees_its_buffered_writes_as_it_sees_committed_ones(seed: int, h
         store = counters(*KEYS, atomic=atomic)
         if has_index:
             store.index("c", "n")
-        told = run_query(text, store, {"steps": steps}, atomic=atomic)
+        told = run_query(text, store, {"steps": steps})
         stats = told.execution.stats
         results.append((told.rows, stats.writes_executed, stats.writes_ignored, contents(store, "c")))
     assert results[0] == results[1]
@@ -188,7 +182,7 @@ def test_a_query_that_keeps_conflicting_locks_its_documents(size: int, conflicts
 def test_a_returned_revision_is_the_committed_one(returned: str) -> None:
     store, text = bank(), f"FOR d IN c SORT d._key UPDATE d WITH {{n: 1}} IN c RETURN {returned}"
     for seed in (1, 2):
-        told = run_query(text, store, atomic=True, idempotency_key="once", seed=seed)
+        told = run_query(text, store, idempotency_key="once", seed=seed)
         assert told.rows == rows("FOR d IN c SORT d._key RETURN d._rev", store)
 
 
@@ -214,12 +208,12 @@ def test_a_document_that_was_removed_again_has_no_revision() -> None:
         "RETURN MD5(NEW) && NEW._rev",
     ],
 )
-def test_a_query_that_needs_a_new_revision_before_its_commit_writes_in_parts(rest: str) -> None:
+def test_a_query_that_needs_a_new_revision_before_its_commit_needs_batches(rest: str) -> None:
     store, text = bank("a"), f"UPDATE 'a' WITH {{n: 1}} IN c {rest}"
     with pytest.raises(UnsupportedError, match="_rev"):
-        run_query(text, store, atomic=True)
-    told = run_query(text, store)
-    assert told.warnings == [Number.NOT_IMPLEMENTED]
+        run_query(text, store)
+    told = run_query(text, store, in_batches=True)
+    assert told.execution.stats.writes_in_parts
     assert told.rows == rows("RETURN DOCUMENT('c/a')._rev", store)
 
 

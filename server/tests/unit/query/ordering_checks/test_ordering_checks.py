@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from copy import deepcopy
 
-import msgspec
 import pytest
 
 from server.tests.unit.query.helpers import rows, run_query
@@ -13,7 +12,6 @@ from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.coordinator.documents import statements
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.errors import Number, QueryError
-from themis_server.query.store import TransactionLimits
 
 pytestmark = pytest.mark.medium
 
@@ -84,7 +82,7 @@ def store(request):
     if request.param == "index":
         made.index("fees", "fee")
     if request.param == "in parts":
-        made.transaction_limits = TransactionLimits(2, *msgspec.structs.astuple(made.transaction_limits)[1:])
+        made.transaction_limits = None
     return made
 
 

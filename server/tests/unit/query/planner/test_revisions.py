@@ -48,10 +48,10 @@ def test_only_a_use_of_the_revision_itself_is_refused(carried: str) -> None:
         f"{loop} SORT UPPER(row.key) DESC "
         "RETURN [row, LENGTH(rows) + 1, LENGTH(row), COUNT(rows[*].etag), MAX(rows[*].key), IS_OBJECT(row)]"
     )
-    assert run_query(f"{WRITTEN} {harmless}", store, atomic=True).rows == rows(f"{COMMITTED} {harmless}", store)
+    assert run_query(f"{WRITTEN} {harmless}", store).rows == rows(f"{COMMITTED} {harmless}", store)
     for use in ("SORT row.etag RETURN 1", "RETURN SORTED(rows)", "RETURN LENGTH(row[NOOPT('etag')])"):
         with pytest.raises(UnsupportedError, match="_rev"):
-            run_query(f"{WRITTEN} {loop} {use}", store, atomic=True)
+            run_query(f"{WRITTEN} {loop} {use}", store)
 
 
 @pytest.mark.parametrize(
@@ -70,14 +70,14 @@ def test_only_a_use_of_the_revision_itself_is_refused(carried: str) -> None:
 )
 def test_a_result_that_depends_on_the_revision_is_refused(use: str) -> None:
     with pytest.raises(UnsupportedError, match="_rev"):
-        run_query(f"{WRITTEN} RETURN {use}", counters("a", atomic=True), atomic=True)
+        run_query(f"{WRITTEN} RETURN {use}", counters("a", atomic=True))
 
 
 def test_a_revision_is_tracked_through_more_parts_than_are_told_apart() -> None:
     doubled = " ".join([f"LET v{level + 1} = {{a: v{level}, b: v{level}}}" for level in range(10)])
     text = f"{WRITTEN} LET v0 = page[0] {doubled} RETURN v10{'.b' * 10}.etag + 1"
     with pytest.raises(UnsupportedError, match="_rev"):
-        run_query(text, counters("a", atomic=True), atomic=True)
+        run_query(text, counters("a", atomic=True))
 
 
 BUMP = "UPDATE 'a' WITH {n: 9} IN c"
@@ -97,7 +97,7 @@ def test_a_query_stays_atomic_unless_it_computes_with_a_revision_that_it_wrote(u
     store, read = counters("a", "b", atomic=True), f"LET d = DOCUMENT(@id) RETURN {use}"
     other, written = {"id": "c/b"}, {"id": "c/a"}
 
-    assert run_query(f"{BUMP} {read}", store, other, atomic=True).rows == run_query(read, store, other).rows
+    assert run_query(f"{BUMP} {read}", store, other).rows == run_query(read, store, other).rows
     with pytest.raises(UnsupportedError, match="_rev"):
-        run_query(f"{BUMP} {read}", store, written, atomic=True)
-    assert run_query(f"{BUMP} {read}", store, written).rows == run_query(read, store, written).rows
+        run_query(f"{BUMP} {read}", store, written)
+    assert run_query(f"{BUMP} {read}", store, written, in_batches=True).rows == run_query(read, store, written).rows

@@ -1640,6 +1640,7 @@ class AdminMethods(Methods):
         memory_limit: int | None = None,
         fail_on_warning: bool | None = None,
         atomic: bool | None = None,
+        in_batches: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -1656,6 +1657,8 @@ class AdminMethods(Methods):
             memory_limit: The memory limit in bytes.
             fail_on_warning: Whether a warning fails the query.
             atomic: Whether the query is one strictly serializable transaction. Default: false.
+            in_batches: Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size.
+                A failure then leaves the earlier batches written. Default: false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1677,6 +1680,7 @@ class AdminMethods(Methods):
                         memory_limit=memory_limit,
                         fail_on_warning=fail_on_warning,
                         atomic=atomic,
+                        in_batches=in_batches,
                     ),
                 ),
                 key=idempotency_key,

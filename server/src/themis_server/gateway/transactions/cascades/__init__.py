@@ -1,9 +1,10 @@
-"""Deletes a parent, the *root*, whose cascades exceed one transaction. See docs/internals/cascades.md.
+"""Deletes a parent, the *root*, whose cascades exceed a small transaction. See docs/internals/cascades.md.
 
-Invariants: every commit keeps all constraints; nothing is written before the decision is in the catalog; from then on
-the root and its descendants can only be deleted.
+Invariants of a job: every commit keeps all constraints; nothing is written before the decision is in the catalog; from
+then on the root and its descendants can only be deleted.
 
     manager      starts deletes, and lets requests wait for them
+    atomic       a delete as one large transaction; the rest is for one in batches
     resumer      a delete in the job registry
     job          one delete, from its fence to the removal of its record
     guard        the constraint that makes the root and its descendants read-only

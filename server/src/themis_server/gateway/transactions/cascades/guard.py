@@ -67,7 +67,7 @@ class CascadeGuard:
 
 def _refusal(change: RowChange, record: CascadeRecord, key: ForeignKey | None) -> ThemisServerError:
     if change.after is None:
-        detail = f"{record.id} is being deleted in parts; nothing was written, so {violations.DELETE_ALONE}"
+        detail = f"{record.id} is being deleted in batches; nothing was written, so {violations.DELETE_ALONE}"
         return ThemisServerError(ErrorCode.TRANSACTION_TOO_LARGE, detail, limit=WRITES_MAX, version=record.version)
     document = violations.id_of(change.collection.name, change.name, change.uuid)
     if key is not None and (reference := key.valid_reference(change.after)):

@@ -1,4 +1,7 @@
-"""Starts large deletes, and lets requests wait for them on any node."""
+"""Starts deletes whose cascades exceed a small transaction, and lets requests wait for them.
+
+Such a delete is one large transaction. Only on request is it a job, which writes in batches and has no limit.
+"""
 
 from __future__ import annotations
 
@@ -12,14 +15,17 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
+from themis_server.gateway.transactions.cascades.atomic import AtomicDeletes
 from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
 from themis_server.gateway.transactions.cascades.resumer import CascadeResumer, cascade_job_id, payload_of
 from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.large.transaction import LargeServices
 from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
 from themis_server.metadata.catalog.records import CascadeRecord
+from themis_server.security.rights import SYSTEM
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 
@@ -39,7 +45,8 @@ class CascadeError(ThemisServerError):
 class CascadeManager:
     """The large deletes of a node. Event loop only."""
 
-    def __init__(self, context: JobContext, receipts: Records, scanner: Scanner) -> None:
+    def __init__(self, context: JobContext, receipts: Records, scanner: Scanner, large: LargeServices) -> None:
+        self._atomic = AtomicDeletes(large, context.clock)
         self.context = context
         self._records = context.records
         self._resumer = CascadeResumer(context, receipts)
@@ -69,19 +76,29 @@ class CascadeManager:
     ) -> Applied | ThemisServerError | None:
         """Start or join a delete that failed as too large; return any other error as it is.
 
-        None: it did not take place, and the caller must try it again as one transaction. `keeps_waiting` replaces the
-        deadline; it gets the number of documents that were processed since its last call.
+        None: it did not take place, and the caller must try it again as one transaction. `keeps_waiting` asks for a
+        job, and replaces the deadline; it gets the number of documents that were processed since its last call.
         """
         version, root = error.fields.get("version"), item.entity_key
         is_large = error.code == ErrorCode.TRANSACTION_TOO_LARGE and item.write.op == WriteOp.DELETE
-        is_allowed = self.context.service.limits.allows_large_cascades
-        if not is_large or not isinstance(version, int) or not is_allowed:
+        if not is_large or not isinstance(version, int):
             return error
         await self.context.catalog_sync.confirm_all()
-        if root not in self._records.by_root and not error.replayed:
+        if root not in self._records.by_root and not (error.replayed and await self._is_canceled(root, version, None)):
             if (applied := await self._result(item, version, provenance)) is not None:
-                return applied
-            await self._start(item, version)
+                return replace(applied, replayed=error.replayed)
+            if keeps_waiting is None:
+                # The request that is repeated may have gone on to delete a later version.
+                exact = Item.bound(item.handle, replace(item.write, expect=(version,)))
+                failure = await self._atomic.delete(exact if error.replayed else item, version)
+                # Expiry has nobody to ask for batches.
+                is_expiry = item.handle.context.principal is SYSTEM
+                if failure is None:
+                    return await self._result(item, version, provenance)
+                if not (is_expiry and failure.code in (ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.NOT_READY)):
+                    return CascadeError(failure.code, failure.detail, **failure.fields)
+            if not error.replayed:
+                await self._start(item, version)
         if (record := self._records.by_root.get(root)) is not None and record.version == version:
             failure = await self._wait(root, record, keeps_waiting or self._deadline(item, record))
             if failure is not None:

@@ -57,6 +57,10 @@ class ForeignKeyConstraint:
         """Add cascades and checks to a transaction, and reject the items that would leave an orphan."""
         await self.run(transaction, _Enforcement(self._catalog, self._shards, transaction).run())
 
+    async def check_references(self, transaction: Transaction) -> None:
+        """Like `enforce`, without the referential actions of deletes."""
+        await _Enforcement(self._catalog, self._shards, transaction).check_new_references()
+
     async def write_in_order(self, transaction: Transaction, items: Sequence[Item], *, may_defer: bool = False) -> None:
         """Buffer the steps of a sequential transaction, with the referential actions of each."""
         writer = SequentialWriter(CommittedChildren(self._catalog, self._shards, transaction), items)
@@ -86,14 +90,14 @@ class ForeignKeyConstraint:
         try:
             result = await work
         except IndexNotReady as error:
-            await self._confirm(keys)
+            await self.confirm(keys)
             raise not_ready(f"the index for {error.key} is still being built; nothing was deleted, so retry") from None
         if transaction.failures:
-            await self._confirm(keys)
+            await self.confirm(keys)
         return result
 
-    async def _confirm(self, keys: ForeignKeys) -> None:
-        # No shard sees a refused write, so none can tell this node that the foreign key has been removed.
+    async def confirm(self, keys: ForeignKeys) -> None:
+        """Raise `Retry` if `keys` are outdated. No shard sees a refused write, so none can tell this node."""
         await self._catalog_sync.confirm_if_available()
         if self._catalog.foreign_keys is not keys:
             raise Retry
@@ -127,7 +131,7 @@ class _Enforcement:
                     transaction.reject(origin, violations.with_cascades(error, version=version))
         # After a failure, a parent that looks deleted may stay.
         if not transaction.failures:
-            await self._check_new_references()
+            await self.check_new_references()
         for origin in list(transaction.failures):
             transaction.reject_dependents(origin)
 
@@ -146,7 +150,7 @@ class _Enforcement:
             dependent = deleted[child.parent], replay.restriction(child)
             transaction.dependents.setdefault(changes[child.key].origin, []).append(dependent)
 
-    async def _check_new_references(self) -> None:
+    async def check_new_references(self) -> None:
         transaction, references = self._transaction, await self._new_references()
         checks: dict[bytes, tuple[int, ...]] = {}
         parent_keys = [reference.parent for _, _, reference in references]

@@ -53,6 +53,6 @@ def check_depth(depth: int) -> None:
 
 
 def with_cascades(error: ThemisServerError, **fields: int) -> ThemisServerError:
-    """Reword a transaction_too_large that is due to cascades. With the parent's `version` it can go on in parts."""
+    """Reword a transaction_too_large that is due to cascades. With the parent's `version` it can go on alone."""
     detail = f"with the cascades of its deletes, {error.detail}, delete children first, or {DELETE_ALONE}"
     return ThemisServerError(error.code, detail, **error.fields, **fields)

@@ -53,7 +53,7 @@ class AliasFinder:
         """Return the aliases of claims, which no other transaction can claim until this one ends."""
         groups = await self._groups(claimed)
         await transaction.lock(groups)
-        return await self._aliases(list(groups.values()), transaction.read)
+        return await self._aliases(list(groups.values()), transaction.read, is_complete=transaction.has_relocked)
 
     async def find(self, claimed: Mapping[bytes, Value], read: _Read) -> dict[bytes, list[bytes]]:
         """Return the aliases of claims, without locking them."""
@@ -75,9 +75,13 @@ class AliasFinder:
                 groups.setdefault(_canonical(value, references), _Group([], value, references)).claims.append(claim)
         return groups
 
-    async def _aliases(self, groups: Sequence[_Group], read: _Read) -> dict[bytes, list[bytes]]:
+    async def _aliases(
+        self, groups: Sequence[_Group], read: _Read, *, is_complete: bool = False
+    ) -> dict[bytes, list[bytes]]:
+        """`is_complete`: a spelling may be in use by a staged document, which no index has."""
         spellings = await _spellings(groups, read)
-        await self._drop_unused([one for one in spellings if _combinations(one) > _UNFILTERED_MAX])
+        if not is_complete:
+            await self._drop_unused([one for one in spellings if _combinations(one) > _UNFILTERED_MAX])
         if (total := sum(map(_combinations, spellings))) > _ALIASES_MAX:
             raise too_large(f"has unique foreign keys that are spelled in {total} ways", _ALIASES_MAX)
         aliases, count = dict[bytes, list[bytes]](), 0

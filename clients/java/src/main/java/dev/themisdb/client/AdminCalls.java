@@ -1901,6 +1901,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.option("memory_limit", arguments.memoryLimit(), null);
     request.option("fail_on_warning", arguments.failOnWarning(), null);
     request.option("atomic", arguments.atomic(), null);
+    request.option("in_batches", arguments.inBatches(), null);
     request.namespace();
     return run(() -> request.send(core(), DetachedQuery.class));
   }

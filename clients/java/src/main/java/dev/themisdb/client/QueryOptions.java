@@ -34,6 +34,7 @@ public final class QueryOptions {
   private final @Nullable Boolean cache;
   private final @Nullable Duration idleTtl;
   private final @Nullable Boolean atomic;
+  private final @Nullable Boolean inBatches;
   private final @Nullable List<String> rules;
   private final @Nullable String idempotencyKey;
 
@@ -55,6 +56,7 @@ public final class QueryOptions {
     cache = builder.cache;
     idleTtl = builder.idleTtl;
     atomic = builder.atomic;
+    inBatches = builder.inBatches;
     rules = builder.rules;
     idempotencyKey = builder.idempotencyKey;
   }
@@ -216,13 +218,22 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether the query is one strictly serializable transaction. One that is too large then fails
-   * with nothing written, instead of writing in parts. Default: false.
+   * Whether the query is one strictly serializable transaction. Default: false.
    *
    * @return the value, or null if unset
    */
   public @Nullable Boolean atomic() {
     return atomic;
+  }
+
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size.
+   * A failure then leaves the earlier batches written. Default: false.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean inBatches() {
+    return inBatches;
   }
 
   /**
@@ -264,6 +275,7 @@ public final class QueryOptions {
     private @Nullable Boolean cache;
     private @Nullable Duration idleTtl;
     private @Nullable Boolean atomic;
+    private @Nullable Boolean inBatches;
     private @Nullable List<String> rules;
     private @Nullable String idempotencyKey;
 
@@ -449,14 +461,25 @@ public final class QueryOptions {
     }
 
     /**
-     * Whether the query is one strictly serializable transaction. One that is too large then fails
-     * with nothing written, instead of writing in parts. Default: false.
+     * Whether the query is one strictly serializable transaction. Default: false.
      *
      * @param atomic the value
      * @return this builder
      */
     public Builder atomic(boolean atomic) {
       this.atomic = atomic;
+      return this;
+    }
+
+    /**
+     * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any
+     * size. A failure then leaves the earlier batches written. Default: false.
+     *
+     * @param inBatches the value
+     * @return this builder
+     */
+    public Builder inBatches(boolean inBatches) {
+      this.inBatches = inBatches;
       return this;
     }
 

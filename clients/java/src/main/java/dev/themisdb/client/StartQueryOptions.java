@@ -22,6 +22,7 @@ public final class StartQueryOptions {
   private final @Nullable Long memoryLimit;
   private final @Nullable Boolean failOnWarning;
   private final @Nullable Boolean atomic;
+  private final @Nullable Boolean inBatches;
 
   private StartQueryOptions(Builder builder) {
     params = builder.params;
@@ -29,6 +30,7 @@ public final class StartQueryOptions {
     memoryLimit = builder.memoryLimit;
     failOnWarning = builder.failOnWarning;
     atomic = builder.atomic;
+    inBatches = builder.inBatches;
   }
 
   /**
@@ -85,6 +87,16 @@ public final class StartQueryOptions {
     return atomic;
   }
 
+  /**
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size.
+   * A failure then leaves the earlier batches written. Default: false.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean inBatches() {
+    return inBatches;
+  }
+
   /** A builder for {@link StartQueryOptions}. */
   public static final class Builder {
 
@@ -93,6 +105,7 @@ public final class StartQueryOptions {
     private @Nullable Long memoryLimit;
     private @Nullable Boolean failOnWarning;
     private @Nullable Boolean atomic;
+    private @Nullable Boolean inBatches;
 
     private Builder() {}
 
@@ -148,6 +161,18 @@ public final class StartQueryOptions {
      */
     public Builder atomic(boolean atomic) {
       this.atomic = atomic;
+      return this;
+    }
+
+    /**
+     * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any
+     * size. A failure then leaves the earlier batches written. Default: false.
+     *
+     * @param inBatches the value
+     * @return this builder
+     */
+    public Builder inBatches(boolean inBatches) {
+      this.inBatches = inBatches;
       return this;
     }
 

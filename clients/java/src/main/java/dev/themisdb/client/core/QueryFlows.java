@@ -264,7 +264,8 @@ public final class QueryFlows {
             options.cache(),
             idleTtl == null ? null : Math.toIntExact(idleTtl.toSeconds()),
             rules == null ? null : new QueryOptimizer(rules),
-            options.atomic());
+            options.atomic(),
+            options.inBatches());
     String namespace = options.namespace();
     return new QueryRequest(
         text,

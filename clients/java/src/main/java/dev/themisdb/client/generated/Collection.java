@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param options its options
  * @param createdAt when it was created (RFC 3339)
  * @param referencedBy the foreign keys that refer to it; missing if there are none; null if absent
- * @param pendingDeletes its documents that are being deleted in parts because of their cascades;
+ * @param pendingDeletes its documents that are being deleted in batches because of their cascades;
  *     missing if there are none; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -51,8 +51,8 @@ public record Collection(
    * @param createdAt when it was created (RFC 3339)
    * @param referencedBy the foreign keys that refer to it; missing if there are none; null if
    *     absent
-   * @param pendingDeletes its documents that are being deleted in parts because of their cascades;
-   *     missing if there are none; null if absent
+   * @param pendingDeletes its documents that are being deleted in batches because of their
+   *     cascades; missing if there are none; null if absent
    */
   public Collection {
     Objects.requireNonNull(name, "name");

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param failOnWarning whether a warning fails the query; null if absent
  * @param atomic whether the query is one strictly serializable transaction. Default: false; null if
  *     absent
+ * @param inBatches whether a statement of more than 10,000 documents or 8 MiB commits batch by
+ *     batch, at any size. A failure then leaves the earlier batches written. Default: false; null
+ *     if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DetachedQueryOptions(
     @JsonProperty("max_runtime_ms") @Nullable Long maxRuntimeMs,
     @JsonProperty("memory_limit") @Nullable Long memoryLimit,
     @JsonProperty("fail_on_warning") @Nullable Boolean failOnWarning,
-    @Nullable Boolean atomic) {}
+    @Nullable Boolean atomic,
+    @JsonProperty("in_batches") @Nullable Boolean inBatches) {}

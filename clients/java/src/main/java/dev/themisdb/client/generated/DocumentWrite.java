@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     document; null if absent
  * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
  *     elements; null if absent
+ * @param inBatches for {@code update_where} and {@code delete_where}, as the option of a query.
+ *     Default: false; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DocumentWrite(
@@ -37,7 +39,8 @@ public record DocumentWrite(
     @JsonProperty("if_match") @Nullable Long ifMatch,
     @Nullable Boolean upsert,
     @Nullable Model model,
-    @JsonProperty("array_matching") @Nullable ArrayMatching arrayMatching) {
+    @JsonProperty("array_matching") @Nullable ArrayMatching arrayMatching,
+    @JsonProperty("in_batches") @Nullable Boolean inBatches) {
   /**
    * Validates required fields and copies lists.
    *
@@ -55,6 +58,8 @@ public record DocumentWrite(
    *     Default: document; null if absent
    * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
    *     elements; null if absent
+   * @param inBatches for {@code update_where} and {@code delete_where}, as the option of a query.
+   *     Default: false; null if absent
    */
   public DocumentWrite {
     Objects.requireNonNull(op, "op");

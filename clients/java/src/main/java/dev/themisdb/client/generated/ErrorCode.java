@@ -670,10 +670,11 @@ public enum ErrorCode {
 
   /**
    * 413: The transaction exceeds {@code limit}, which is 10,000 writes, 10,000 checks, or 8 MiB of
-   * documents (limits.batch_bytes_max). Nothing was written.
+   * documents (limits.batch_bytes_max); for a statement or a delete by itself, 1,000,000 documents
+   * or 512 MiB. Nothing was written.
    *
    * <p>What to do: Split the work into several transactions. Delete a parent with many children
-   * outside a transaction.
+   * outside a transaction. Give a larger statement the option {@code in_batches}.
    */
   TRANSACTION_TOO_LARGE("transaction_too_large", 413, "Transaction too large", Retryable.NO, false),
 

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  *     only while its inputs are unchanged. Default: true; null if absent
  * @param idleTtlS the cursor's idle timeout in seconds. Default: 60; null if absent
  * @param optimizer the optimizer settings; null if absent
- * @param atomic whether the query is one strictly serializable transaction. One that is too large
- *     then fails with nothing written, instead of writing in parts. Default: false; null if absent
+ * @param atomic whether the query is one strictly serializable transaction. Default: false; null if
+ *     absent
+ * @param inBatches whether a statement of more than 10,000 documents or 8 MiB commits batch by
+ *     batch, at any size. A failure then leaves the earlier batches written. Default: false; null
+ *     if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryOptions(
@@ -46,4 +49,5 @@ public record QueryOptions(
     @Nullable Boolean cache,
     @JsonProperty("idle_ttl_s") @Nullable Integer idleTtlS,
     @Nullable QueryOptimizer optimizer,
-    @Nullable Boolean atomic) {}
+    @Nullable Boolean atomic,
+    @JsonProperty("in_batches") @Nullable Boolean inBatches) {}

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param executionTimeS its execution time in seconds
  * @param memoryBytesMax its peak memory in bytes, beyond that of an idle worker
  * @param fromCache whether the rows came from the result cache; null if absent
- * @param writesInParts present and true if the query wrote in parts, not as one transaction. The
- *     first warning says why; null if absent
+ * @param writesInParts present and true if the query wrote in batches, as {@code in_batches}
+ *     allows, and not as one transaction; null if absent
  * @param spilledBytes the bytes that it wrote to temporary files, on all nodes; absent if it fitted
  *     in memory; null if absent
  * @param routing what it has contacted so far; null if absent

@@ -232,6 +232,7 @@ final class Arguments {
     options.take("max_runtime_ms", value -> builder.maxRuntime(millis(value)));
     options.take("memory_limit", value -> builder.memoryLimit(value.longValue()));
     options.take("atomic", value -> builder.atomic(value.booleanValue()));
+    options.take("in_batches", value -> builder.inBatches(value.booleanValue()));
     options.take("fail_on_warning", value -> builder.failOnWarning(value.booleanValue()));
     options.take("max_warning_count", value -> builder.maxWarningCount(value.intValue()));
     options.take("consistency", value -> builder.consistency(level(value)));
