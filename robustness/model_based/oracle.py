@@ -25,7 +25,10 @@ def shown(value: Any) -> str:
 
 
 def is_reported_as(value: Key, reported: Sequence[Any]) -> bool:
-    """Whether an error has the fields of a value, given by their `order_key`; it cuts long strings, and quotes decimals."""
+    """Whether an error has the fields of a value, given by their `order_key`.
+
+    It cuts long strings, and has a long decimal as a string.
+    """
     return len(value) == len(reported) and all(
         order_key(part) == key
         or (isinstance(key[-1], Decimal) and part == f"{key[-1]:f}")

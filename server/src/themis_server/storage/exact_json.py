@@ -20,7 +20,7 @@ from typing import Any, Final, Literal, Self, TypeVar
 import msgspec
 import orjson
 
-from themis_native import Decimals, may_have_long_decimal
+from themis_native import DecimalOperator, Decimals, may_have_long_decimal
 
 T = TypeVar("T")
 
@@ -66,7 +66,7 @@ def _comparison(holds: Callable[[Any, Any], bool]) -> Callable[[Any, Any], bool]
             if (one := _double(self)) != (two := _double(other)):
                 return holds(one, two)
             return holds(Decimal(self.text), decimal_of(other))
-        return holds(Decimal(self.text), other) if isinstance(other, int) else NotImplemented  # type: ignore[no-any-return]
+        return holds(Decimal(self.text), other) if isinstance(other, int) else NotImplemented
 
     return compare
 
@@ -126,6 +126,11 @@ def _parse_unusual(text: str) -> float:
 DECIMALS: Final = Decimals(ExactFloat, LongDecimal, _parse_unusual)
 parse_float: Final = DECIMALS.parse
 """Parses a JSON number that has a fraction or an exponent."""
+
+
+def exact_operator(symbol: str, otherwise: Callable[[Any, Any, Any], Any]) -> Callable[[Any, Any, Any], Any]:
+    """Return `+`, `-` or `*` of its last two arguments. It calls `otherwise` unless they are ordinary numbers."""
+    return DecimalOperator(DECIMALS, symbol, otherwise).apply
 
 
 def decoder(kind: type[T]) -> Callable[[bytes | msgspec.Raw], T]:

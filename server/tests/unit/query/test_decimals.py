@@ -19,6 +19,7 @@ from server.tests.unit.query.helpers import ClusterStore, run_query, tight_space
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_native import KeySet
 from themis_server.indexes.secondary.digests import digest_of
+from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.key_encoding import encode_sortable, is_exact_scalar, leading_values
 from themis_server.query.expressions import operators
 from themis_server.query.values.hashing import hash_of
@@ -195,3 +196,19 @@ def test_keys_and_hashes_agree_with_the_values() -> None:
             assert (encode_sortable(one) == encode_sortable(other)) == is_equal, (left, right)
         assert leading_values(encode_sortable(one))[1] == is_exact_scalar(one)
     assert all(one <= other for one, other in pairwise(encode_sortable(exact_json.decode(x)) for x in amounts))
+
+
+@pytest.mark.parametrize(
+    ("where", "is_used"),
+    [("x >= 1", True), ("x == 1 || x <= -19.9", True), ("x > 0", True), ("x > 1", False), ("!(x <= 1)", False)],
+)
+def test_a_legacy_partial_index_serves_unless_it_may_lack_a_document(where: str, is_used: bool) -> None:
+    store, amounts = MemoryStore(), _neighbors()
+    store.create("w", [{"_key": f"k{n}", "g": "a", "x": Raw(x)} for n, x in enumerate(amounts)])
+    store.indexes["w"] = (Index(1, ("g",), name="i", where=where, inputs=("x",), is_legacy=True),)
+    text = f"FOR d IN w FILTER d.g == 'a' && ({where.replace('x', 'd.x')}) COLLECT WITH COUNT INTO n RETURN n"
+
+    found = run_query(text, store)
+
+    assert found.rows == run_query(text, store, rules=["-all"]).rows
+    assert (found.execution.stats.documents_scanned == 0) == is_used

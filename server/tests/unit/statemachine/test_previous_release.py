@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from itertools import product
 from pathlib import Path
 from random import Random
 
@@ -69,8 +70,12 @@ _INDEXES = (
     Index(5, ("at.coordinates[*]",)),
 )
 _APPLY = """
-import sys, msgspec, themis_native
+import sys, types, msgspec, themis_native
 sys.modules["themis_raft"] = themis_native  # its name up to release 0.3
+# Its native module is not built here. This one has the same entries, and a parser that keeps every text.
+writer = themis_native.EntryWriter
+themis_native.EntryWriter = lambda reader, indexes: writer(reader, [(*index, True) for index in indexes])
+themis_native.FloatParser = lambda exact: types.SimpleNamespace(parse=exact)
 import themis_server
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
@@ -128,6 +133,22 @@ def test_both_releases_keep_and_evict_the_same_idempotency_records(tmp_path: Pat
         payloads.append(encode_entry(version.from_unix_ms(now_ms), [command(number + at) for at in range(3)]))
 
     assert _applied(payloads, rules.RECORD_POOLS) == _applied_before(payloads, tmp_path)
+
+
+def test_legacy_indexes_get_the_entries_of_the_previous_release(tmp_path: Path) -> None:
+    values = [b"0.1", b"0.20", b"1", b"1.000000000000000001", b"9007199254740993.0", b'"0.99999999999999999999"']
+    values += [b"[7.0999999999999996,50.5]", b"[180.000000000000000001,0]", b'"2026-03-01T12:00:00.000500+02:00"']
+    texts = ["a + b", "a * b", "a % b", "-a", "a < b", "SUM([a, b])", "FLOOR(a)", "ROUND(a)", "CONCAT(a, b)"]
+    indexes = [Index(1, ("a", "b")), Index(2, ("a",), is_geo=True), Index(3, ("b",), where="a > 1", inputs=("a",))]
+    indexes += [Index(number, (f".{text}",), inputs=("a", "b")) for number, text in enumerate(texts, 4)]
+    writes = [put(n, b'{"a":%b,"b":%b}' % pair) for n, pair in enumerate(product(values, values))]
+    commands = [ActivateRules(rules.SORTED_RUNS), SetIndexes(1, 2, "app", tuple(indexes)), Mutate(tuple(writes), 1000)]
+    payloads = [encode_entry(version.from_unix_ms(NOW_MS), [encode_command(one)]) for one in commands]
+
+    before = _applied_before(payloads, tmp_path)
+
+    assert len(before) > len(writes) * len(texts)
+    assert _applied(payloads, rules.SORTED_RUNS) == before
 
 
 def test_new_rules_rebuild_the_geo_indexes_of_release_0_3_and_no_others(tmp_path: Path) -> None:

@@ -6,7 +6,6 @@ from collections import OrderedDict
 from collections.abc import Callable
 from typing import Any, Final
 
-from themis_native import DecimalOperator
 from themis_server.query.comparisons.numeric_strings import check_ordering, compare_operands
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.functions.matching import like, regex_test
@@ -17,7 +16,7 @@ from themis_server.query.values.decimals import whole_number
 from themis_server.query.values.numbers import ARITHMETIC, calculate, finite
 from themis_server.query.values.order import equal
 from themis_server.query.values.times import milliseconds_of
-from themis_server.storage.exact_json import DECIMALS
+from themis_server.storage.exact_json import exact_operator
 from themis_server.storage.time_keys import is_time, time_key
 
 _NUMBERS: Final[Any] = NUMBERS
@@ -46,10 +45,10 @@ def _multiply(run: Run, left: Any, right: Any) -> Any:
     return finite(run, calculate(ARITHMETIC.multiply, to_number(left), to_number(right)), "*")
 
 
-add: Final = DecimalOperator(DECIMALS, "+", _add).apply
+add: Final = exact_operator("+", _add)
 """`left + right`: concatenation if either is a string, else the exact sum."""
-subtract: Final = DecimalOperator(DECIMALS, "-", _subtract).apply
-multiply: Final = DecimalOperator(DECIMALS, "*", _multiply).apply
+subtract: Final = exact_operator("-", _subtract)
+multiply: Final = exact_operator("*", _multiply)
 
 
 def divide(run: Run, left: Any, right: Any) -> Any:

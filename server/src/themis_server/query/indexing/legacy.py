@@ -13,6 +13,7 @@ from functools import lru_cache, partial
 from typing import Any, Final
 
 from themis_server.indexes.secondary.entries import Index, parse_field
+from themis_server.indexes.secondary.key_encoding import is_exact_scalar
 from themis_server.query.expressions import operators
 from themis_server.query.functions import control, date_arithmetic
 from themis_server.query.indexing.expressions import parse_expression
@@ -161,8 +162,26 @@ def readable(indexes: Iterable[Index]) -> list[Index]:
 
 @lru_cache(1024)
 def is_outdated(index: Index) -> bool:
-    """Whether an index may have entries that differ from what a query computes."""
-    return index.is_legacy and any(map(_has_changed, _nodes_of(index.fields, index.where)))
+    """Whether an index may lack entries that a query computes."""
+    if not index.is_legacy:
+        return False
+    may_omit = bool(index.where) and _may_omit(parse_expression(index.where))
+    return may_omit or any(map(_has_changed, _nodes_of(index.fields, "")))
+
+
+def may_have_surplus(index: Index) -> bool:
+    """Whether a partial index may have documents that fail its predicate."""
+    return index.is_legacy and any(map(_has_changed, _nodes_of((), index.where)))
+
+
+def _may_omit(predicate: Node) -> bool:
+    """Rounding keeps a number on its side of a bound, or puts it on the bound."""
+    match predicate:
+        case Binary("&&" | "||"):
+            return any(map(_may_omit, children(predicate)))
+        case Binary("==" | "<=" | ">=", subject, Literal(int() | float() as bound)) if is_exact_scalar(bound):
+            predicate = subject
+    return any(map(_has_changed, nodes(predicate)))
 
 
 def needs_new_format(fields: Iterable[str], where: str) -> bool:
@@ -205,6 +224,8 @@ def _is_unaffected(operand: Node) -> bool:
     """Whether comparisons with an operand have the same results as ever."""
     if isinstance(operand, Array):
         return all(map(_is_unaffected, operand.items))
-    if not isinstance(operand, Literal) or (value := operand.value).__class__ in (int, float):
+    if not isinstance(operand, Literal):
         return False
+    if (value := operand.value).__class__ in (int, float):
+        return not value  # nothing is rounded to 0
     return not isinstance(value, str) or key_bounds(value) == (value, value)

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary.entries import Index, parse_field
 from themis_server.query.indexing.evaluation import compile_tree
 from themis_server.query.indexing.expressions import attributes_of, parse_expression
-from themis_server.query.indexing.legacy import readable
+from themis_server.query.indexing.legacy import may_have_surplus, readable
 from themis_server.query.optimizer.implication import implies
 from themis_server.query.optimizer.index_fields import absent_value, attribute_path
 from themis_server.query.optimizer.predicates import NEGATED, NULL, binary, operands
@@ -78,7 +78,8 @@ def _partial_index(
     names = set(attributes_of(parse_expression(index.where)))
     relevant = [one for one in conditions if _may_read(one, names, document)]
     if implies(relevant, predicate, document, constants):
-        return PartialIndex(index, tuple([one for one in relevant if implies([predicate], one, document, constants)]))
+        guaranteed = [one for one in relevant if implies([predicate], one, document, constants)]
+        return PartialIndex(index, () if may_have_surplus(index) else tuple(guaranteed))
     first = parse_field(index.fields[0])
     if first.each or (absent := absent_value(first)) is None:
         return None
