@@ -20,6 +20,7 @@ import msgspec
 from themis_server.statemachine import intents, version
 from themis_server.statemachine.command import Commit, Entry, Prepare, Resolve, WriteOp, started_us
 from themis_server.statemachine.transactions import load_horizon
+from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 
 _RECORD_KEPT_MS: Final = 30_000
@@ -65,7 +66,7 @@ def find(shards: Mapping[int, ShardEnd], deleted: Container[int] = ()) -> list[P
             if record.committed:
                 committed[transaction].add(home)
             for group, intent in record.intents if record.committed else ():
-                has_intent = group in deleted or (group in shards and intent <= shards[group].last_version)
+                has_intent = group in deleted or (group in shards and _is_prepared(shards[group], group, intent))
                 (committed if has_intent else missing)[transaction].add(group)
     complete_ms = min((shard.complete_ms for shard in shards.values()), default=0)
     for transaction, (groups, resolved_ms) in logs.resolved.items():
@@ -84,6 +85,13 @@ def find(shards: Mapping[int, ShardEnd], deleted: Container[int] = ()) -> list[P
         PartialTransaction(started_us(one) // 1000, tuple(sorted(groups)), logs.written(one, committed[one] - groups))
         for one, groups in sorted(missing.items())
     ]
+
+
+def _is_prepared(shard: ShardEnd, group: int, intent: int) -> bool:
+    """Whether a shard has, or has had, the whole intent of a version. A large one is whole once it is sealed."""
+    stored = shard.state.get(keys.intent(group, intent))
+    large = None if stored is None else intents.decode_intent(stored).large
+    return intent <= shard.last_version and (large is None or large.is_sealed)
 
 
 def is_exhaustive(shards: Iterable[ShardEnd]) -> bool:

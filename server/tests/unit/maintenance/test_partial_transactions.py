@@ -18,6 +18,7 @@ from themis_server.statemachine.command import (
     Prepare,
     Push,
     Resolve,
+    Stage,
     StepResult,
 )
 from themis_server.statemachine.data import DataMachine
@@ -82,6 +83,18 @@ def test_every_cut_is_listed_exactly_if_it_leaves_some_of_the_writes() -> None:
         assert all(one.missing and kept.isdisjoint(one.missing) for one in found)
         partial += len(found)
     assert partial == 10
+
+
+def test_a_large_transaction_is_listed_if_a_shard_lacks_its_last_step() -> None:
+    steps = [Stage(ID, step, HOME, ID, 1000, write_set(put(step)), seals=step == 3) for step in (2, 3)]
+    commit = Commit(ID, ID, write_set(put(HOME)), Shard(2, []).run(steps[0]).intents)
+    for count in (1, 2):
+        shards = {HOME: Shard(HOME, [commit]), 2: Shard(2, steps[:count]), 3: Shard(3, [])}
+        found = find({group: shard.end() for group, shard in shards.items()})
+
+        recover(shards)
+
+        assert ([one.missing for one in found], shards[2].has_write) == (([(2,)], False) if count == 1 else ([], True))
 
 
 def test_a_transaction_whose_record_was_deleted_is_whole() -> None:
