@@ -29,3 +29,20 @@ cases:
   - {query: RETURN 1, options: {consistency: strong}, rows: [1]}
   wire:
     last: {operation: queryAql, body: {$$subset: {options: {$$subset: {consistency: strong}}}}}
+
+- name: a-strong-batch-of-several-requests-shares-a-snapshot
+  about: Separate requests could see parts of a transaction.
+  limit_ms: 120000
+  steps:
+  - {call: batch_get, args: {urns: {$make: {list: 10001, of: "${urn.k${i}}"}}}, value: {places: {$$len: 10001}}}
+  wire:
+    count: {beginTransaction: 1, rollbackTransaction: 1}
+
+- name: a-strong-batch-that-a-server-refuses-as-too-large-takes-a-snapshot
+  about: Its halves would be separate reads.
+  faults:
+  - {match: {operation: batchGet}, do: {answer: {status: 413, json: {status: 413, code: too_many_items, title: Too many items, detail: scripted}}}}
+  steps:
+  - {call: batch_get, args: {urns: ["${urn.a}", "${urn.b}"]}, value: {places: [null, null]}}
+  wire:
+    count: {beginTransaction: 1, rollbackTransaction: 1}

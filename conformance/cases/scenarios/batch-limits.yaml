@@ -8,7 +8,7 @@ cases:
   about: A request has at most 10,000 items.
   limit_ms: 120000
   each:
-  - {id: get, with: {op: batch_get, args: {urns: {$make: {list: 10001, of: "${urn.k${i}}"}}}, operation: batchGet, value: {places: {$$len: 10001}}}}
+  - {id: get, with: {op: batch_get, args: {consistency: eventual, urns: {$make: {list: 10001, of: "${urn.k${i}}"}}}, operation: batchGet, value: {places: {$$len: 10001}}}}
   - {id: put, with: {op: batch_put, args: {items: {$make: {list: 10001, of: ["${urn.k${i}}", {}]}}}, operation: batchPut, value: {ok: {$$len: 10001}, missing: [], failed: []}}}
   - {id: delete, with: {op: batch_delete, args: {items: {$make: {list: 10001, of: ["${urn.k${i}}"]}}}, operation: batchDelete, value: {ok: [], missing: {$$len: 10001}, failed: []}}}
   steps:
@@ -41,7 +41,7 @@ cases:
 - name: a-server-that-allows-fewer-items-gets-halves
   about: A batch rejected for too many items is halved until the parts fit.
   each:
-  - {id: get, with: {op: batch_get, args: {urns: {$make: {list: 10, of: "${urn.k${i}}"}}}, operation: batchGet, value: {places: {$$len: 10}}}}
+  - {id: get, with: {op: batch_get, args: {consistency: eventual, urns: {$make: {list: 10, of: "${urn.k${i}}"}}}, operation: batchGet, value: {places: {$$len: 10}}}}
   - {id: put, with: {op: batch_put, args: {items: {$make: {list: 10, of: ["${urn.k${i}}", {n: "${i}"}]}}}, operation: batchPut, value: {ok: {$make: {list: 10, of: {urn: "${urn.k${i}}", version: {$$type: int}}}}, missing: [], failed: []}}}
   server: {limits: {batch_items_max: 3}}
   steps:
@@ -84,7 +84,7 @@ cases:
     limits: {answer_items_max: 2}
   client: {retry: {retries_max: 0}, retry_budget: {ratio: 0, reserve: 0}}
   steps:
-  - {call: batch_get, args: {urns: {$make: {list: 5, of: "${urn.k${i}}"}}}, value: {places: {$make: {list: 5, of: {urn: "${urn.k${i}}", version: {$$type: int}, doc: {n: "${i}"}}}}}}
+  - {call: batch_get, args: {consistency: eventual, urns: {$make: {list: 5, of: "${urn.k${i}}"}}}, value: {places: {$make: {list: 5, of: {urn: "${urn.k${i}}", version: {$$type: int}, doc: {n: "${i}"}}}}}}
   wire:
     requests: [{body: {urns: {$$len: 5}}}, {body: {urns: {$$len: 3}}}, {body: {urns: {$$len: 1}}}]
 
@@ -131,7 +131,7 @@ cases:
   client: {retry: {retries_max: 1}}
   steps:
   - call: batch_get
-    args: {urns: {$make: {list: 5, of: "${urn.k${i}}"}}}
+    args: {consistency: eventual, urns: {$make: {list: 5, of: "${urn.k${i}}"}}}
     value:
       places:
       - {urn: "${urn.k0}", version: 1000, doc: {n: 0}}

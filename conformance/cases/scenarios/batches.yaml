@@ -41,10 +41,10 @@ cases:
   wire: {count: {batchPut: {$$lte: 4}, batchGet: {$$lte: 4}}}
 
 - name: items-travel-with-those-of-their-node
-  about: Reads whose shards are led by one node go in one request to it, whatever the number of shards.
+  about: Weak reads whose shards are on one node go in one request to it, whatever the number of shards.
   each:
-  - {id: get, with: {op: batch_get, args: {urns: &urns ["${urn.shard_001.a}", "${urn.shard_002.a}", "${urn.shard_003.a}", "${urn.shard_004.a}", "${urn.shard_001.b}"]}, operation: batchGet, body: {urns: {$$len: 3}}, other: {urns: {$$len: 2}}}}
-  server: {nodes: 2}
+  - {id: get, with: {op: batch_get, args: {consistency: eventual, urns: &urns ["${urn.shard_001.a}", "${urn.shard_002.a}", "${urn.shard_003.a}", "${urn.shard_004.a}", "${urn.shard_001.b}"]}, operation: batchGet, body: {urns: {$$len: 3}}, other: {urns: {$$len: 2}}}}
+  server: {nodes: 2, replicas: {shard_001: {voters: [0]}, shard_002: {voters: [0]}, shard_003: {voters: [1]}, shard_004: {voters: [1]}}}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
   - server: {lead: {shard: shard_002, node: 0}}
@@ -174,7 +174,7 @@ cases:
 - name: a-passing-failure-of-items-is-tried-again-alone
   about: Only the items that failed transiently are sent again; the others are not written twice.
   each:
-  - {id: get, with: {op: batch_get, args: {urns: ["${urn.a}", "${urn.b}", "${urn.c}"]}, operation: batchGet, second: {urns: ["${urn.b}"]}, value: {places: [{$$type: object}, {$$subset: {doc: {n: 2}}}, {$$type: object}]}}}
+  - {id: get, with: {op: batch_get, args: {consistency: eventual, urns: ["${urn.a}", "${urn.b}", "${urn.c}"]}, operation: batchGet, second: {urns: ["${urn.b}"]}, value: {places: [{$$type: object}, {$$subset: {doc: {n: 2}}}, {$$type: object}]}}}
   - {id: put, with: {op: batch_put, args: {items: [["${urn.a}", {n: 1}], ["${urn.b}", {n: 2}], ["${urn.c}", {n: 3}]]}, operation: batchPut, second: {items: [{urn: "${urn.b}", doc: {n: 2}}]}, value: {ok: [{$$subset: {urn: "${urn.a}"}}, {$$subset: {urn: "${urn.b}"}}, {$$subset: {urn: "${urn.c}"}}], missing: [], failed: []}}}
   - {id: delete, with: {op: batch_delete, args: {items: [["${urn.a}"], ["${urn.b}"], ["${urn.c}"]]}, operation: batchDelete, second: {items: [{urn: "${urn.b}"}]}, value: {ok: [{$$subset: {urn: "${urn.a}"}}, {$$subset: {urn: "${urn.b}"}}, {$$subset: {urn: "${urn.c}"}}], missing: [], failed: []}}}
   server:
@@ -252,12 +252,23 @@ cases:
   steps:
   - {call: "${with.op}", args: "${with.args}", error: "${with.error}"}
 
+- name: a-strong-read-is-one-request
+  about: Only one request sees whole transactions, so it has all items, also when one of them is retried.
+  server:
+    nodes: 2
+    faults:
+    - {match: {operation: batchGet}, times: 1, do: {items: {"${urn.shard_002.a}": {status: 503, code: no_leader, retryable: true}}}}
+  steps:
+  - {call: batch_get, args: {urns: ["${urn.shard_001.a}", "${urn.shard_002.a}", "${urn.shard_003.a}"]}, value: {places: [null, null, null]}}
+  wire: {requests: [{body: {urns: {$$len: 3}}}, {body: {urns: {$$len: 3}}}]}
+
 - name: when-one-node-fails-only-its-items-do
   about: The items of a request that failed have its error; those of the other nodes succeed.
   each:
-  - {id: get, with: {op: batch_get, args: {urns: ["${urn.shard_001.a}", "${urn.shard_002.a}"]}, operation: batchGet, value: {places: [{error: {kind: api, code: internal, status: 500}}, null]}}}
+  - {id: get, with: {op: batch_get, args: {consistency: eventual, urns: ["${urn.shard_001.a}", "${urn.shard_002.a}"]}, operation: batchGet, value: {places: [{error: {kind: api, code: internal, status: 500}}, null]}}}
   server:
     nodes: 2
+    replicas: {shard_001: {voters: [0]}, shard_002: {voters: [1]}}
     faults:
     - {match: {operation: "${with.operation}", node: 0}, times: always, do: {answer: {status: 500, code: internal, problem: {retryable: false}}}}
   steps:

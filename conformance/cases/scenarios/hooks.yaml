@@ -155,16 +155,16 @@ cases:
 
 - name: each-request-of-a-batch-is-told
   about: A batch that is sent to two nodes is reported as two requests; none of them more than once.
-  server: {nodes: 2}
+  server: {nodes: 2, replicas: {shard_001: {voters: [0]}, shard_002: {voters: [1]}}}
   client: {parallel: 1}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
   - server: {lead: {shard: shard_002, node: 1}}
-  - {call: batch_get, args: {urns: ["${urn.shard_001.b}", "${urn.shard_002.b}"]}, value: {places: [null, null]}}
+  - {call: batch_get, args: {consistency: eventual, urns: ["${urn.shard_001.b}", "${urn.shard_002.b}"]}, value: {places: [null, null]}}
   - events:
-    - {event: start, operation: batchGet, target: /batch/get}
+    - {event: start, operation: batchGet, target: "/batch/get?consistency=eventual"}
     - {event: end, operation: batchGet, status: 200, attempts: 1}
-    - {event: start, operation: batchGet, target: /batch/get}
+    - {event: start, operation: batchGet, target: "/batch/get?consistency=eventual"}
     - {event: end, operation: batchGet, status: 200, attempts: 1}
 
 - name: each-page-of-an-iteration-is-told

@@ -92,11 +92,11 @@ cases:
 
 - name: requests-of-a-batch-have-ids-of-their-own
   about: Each request of a batch has its own id.
-  server: {nodes: 2, shards: 2}
+  server: {nodes: 2, shards: 2, replicas: {shard_001: {voters: [0]}, shard_002: {voters: [1]}}}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
   - server: {lead: {shard: shard_002, node: 1}}
-  - {call: batch_get, args: {urns: ["${urn.shard_001.a}", "${urn.shard_002.a}"]}, value: {places: [null, null]}}
+  - {call: batch_get, args: {consistency: eventual, urns: ["${urn.shard_001.a}", "${urn.shard_002.a}"]}, value: {places: [null, null]}}
   wire:
     count: {batchGet: 2}
     distinct_header: [x-request-id]

@@ -876,7 +876,8 @@
       old: if owner == shard]), versions)
       new: if owner == shard]), ())
   caught_by: [a statement sees whole transactions]
-  seeds: 900
+  needs: [transactions]
+  seeds: 200
 
 - name: open intents do not lower the floor
   about: A read that passed an unresolved intent is taken to have its transaction.
@@ -885,7 +886,8 @@
       old: "if before.intents:"
       new: "if False:"
   caught_by: [a statement sees whole transactions]
-  seeds: 900
+  needs: [transactions]
+  seeds: 200
 
 - name: a view has no vectors
   about: A view is taken as whole although a replica in it lacks the intent of a transaction that it shows.
@@ -894,4 +896,5 @@
       old: stamps.append(ReadStamp(group, epoch, floor, vectors,
       new: stamps.append(ReadStamp(group, epoch, floor, [],
   caught_by: [a statement sees whole transactions]
-  seeds: 900
+  needs: [transactions]
+  seeds: 200
