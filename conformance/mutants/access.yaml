@@ -1207,11 +1207,11 @@
 
 - name: foreigner-takes-snapshot
   about: "A foreigner's query takes the snapshot that another tenant has made its default."
-  file: themis_server/coordinator/writes/atomic_requests.py
-  find: 'not gateway.access.allows(request.principal, "reader", request.namespace)'
-  replace: "False"
+  file: themis_server/coordinator/read_modes.py
+  find: 'gateway.access.allows(request.principal, "reader", request.namespace)'
+  replace: "True"
   cases:
-  - unit/coordinator/test_one_state.py::test_the_default_applies_only_to_readers_of_the_namespace
+  - unit/coordinator/test_one_state.py::test_the_option_of_release_0_7_holds_until_the_upgrade_is_finalized
 
 - name: query-token-runs-any-query
   about: "A query token runs another saved query."

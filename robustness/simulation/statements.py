@@ -2,7 +2,7 @@
 
     keys     a few reads by key, one after another, which may repeat an account
     pages    a page of each shard, one after another
-    view     one view of all replicas of a node, some time after their read barrier, with its committed intents
+    views    views of all replicas of a node, some time after their read barrier, each with its committed intents
 
 Whatever `FractureDetector` accepts must have all or none of each transaction. The ledger knows what those wrote.
 """
@@ -10,19 +10,20 @@ Whatever `FractureDetector` accepts must have all or none of each transaction. T
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 from random import Random
 from typing import TYPE_CHECKING, Final
 
 from robustness.simulation.gateway import SimulatedGateway, running_gateways
 from robustness.simulation.invariants import require
 from robustness.simulation.ledger import AccountState
-from themis_server.errors import ThemisServerError
 from themis_server.gateway.routing.rerouting import PageRequest
-from themis_server.gateway.shards.local_state import intact_shards
+from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.shard.consistency.read_guard import STRONG, ReadRequirement
+from themis_server.shard.node_guard import NodeGuard
+from themis_server.shard.replica import Replica
 from themis_server.shard.snapshots.intents import intent_floors
 from themis_server.statemachine import rules
 from themis_server.statemachine.committed_intents import with_committed
@@ -36,6 +37,8 @@ if TYPE_CHECKING:
 
 _STATEMENTS_PER_ROUND: Final = 4
 _ROUNDS_MAX: Final = 20
+_VIEWS: Final = 24
+"""After one barrier. Replicas disagree only for moments."""
 _BARRIER_S: Final = 0.25
 _US_PER_S: Final = 1e6
 
@@ -67,19 +70,19 @@ class Statements:
         world, gateways = self._world, running_gateways(self._world)
         models = [one.model for one in world.checks.chronicles.values() if one.model is not None]
         if gateways and not world.faults.over and all(model.rules >= rules.COMMIT_VECTORS for model in models):
-            self._random.choice(gateways).serve(self._run, self._judge)
+            self._random.choice(gateways).serve(self._run, lambda _: None)
 
-    async def _run(self, gateway: SimulatedGateway) -> list[tuple[int, bytes | None]] | None:
-        kind = self._random.choice((self._by_keys, self._by_pages, self._in_view))
-        detector = FractureDetector(gateway.shards.routing.topology.shard_map.ranges_since, rereads=True)
-        found, stamps = await kind(gateway)
-        return found if detector.accepts(stamps) else None
+    async def _run(self, gateway: SimulatedGateway) -> None:
+        kind = self._random.choice((self._by_keys, self._by_pages, self._in_views))
+        ranges_since = gateway.shards.routing.topology.shard_map.ranges_since
+        async for found, stamps in kind(gateway):
+            if FractureDetector(ranges_since, rereads=True).accepts(stamps):
+                self._world.after(0, self._judge, found)
+            else:
+                self.rejected += 1
 
-    def _judge(self, found: object) -> None:
-        if not isinstance(found, list):
-            self.rejected += not isinstance(found, ThemisServerError)
-            return
-        self.accepted += bool(found)
+    def _judge(self, found: list[tuple[int, bytes | None]]) -> None:
+        self.accepted += 1
         ledger, states = self._world.bank.ledger, [(number, AccountState.of(stored)) for number, stored in found]
         seen = {writer for _, state in states for writer in state.writers}
         for operation in [one for one in ledger.operations if one.id in seen]:
@@ -89,7 +92,7 @@ class Statements:
     async def _pause(self) -> None:
         await asyncio.sleep(self._random.randrange(8) * self._world.network.latency_us() / _US_PER_S)
 
-    async def _by_keys(self, gateway: SimulatedGateway) -> _Reads:
+    async def _by_keys(self, gateway: SimulatedGateway) -> AsyncIterator[_Reads]:
         found, stamps = list[tuple[int, bytes | None]](), list[ReadStamp]()
         for number in self._random.choices(range(len(self._accounts)), k=4):
             account = self._accounts[number]
@@ -98,9 +101,9 @@ class Statements:
             found.append((number, entity.stored))
             stamps += entity.served.stamps
             await self._pause()
-        return found, stamps
+        yield found, stamps
 
-    async def _by_pages(self, gateway: SimulatedGateway) -> _Reads:
+    async def _by_pages(self, gateway: SimulatedGateway) -> AsyncIterator[_Reads]:
         wanted = [
             PageRequest(place, number, None, 100, 1 << 20)
             for number in self._collections
@@ -112,9 +115,9 @@ class Statements:
             stored.update(page.pairs)
             stamps += [stamp for one in (served, *served.others) for stamp in one.stamps]
             await self._pause()
-        return [(number, stored.get(account.uuid)) for number, account in enumerate(self._accounts)], stamps
+        yield [(number, stored.get(account.uuid)) for number, account in enumerate(self._accounts)], stamps
 
-    async def _in_view(self, gateway: SimulatedGateway) -> _Reads:
+    async def _in_views(self, gateway: SimulatedGateway) -> AsyncIterator[_Reads]:
         routing = gateway.shards.routing
         shard_map, hosted = routing.topology.shard_map, routing.replicas.by_group
         replicas = [hosted[group] for group in shard_map.ranges_since if group in hosted]
@@ -124,20 +127,14 @@ class Statements:
         replicas = [
             one for one, done in zip(replicas, barriers, strict=True) if not (done.cancelled() or done.exception())
         ]
-        await self._pause()
-        epochs = {
-            one.group: one.view.ownership.epoch
-            for one in replicas
-            if one.group in intact_shards([one]) and one.view.members.voters
-            if one.view.ownership_ahead is one.view.ownership
-            if one.view.ownership.epoch == shard_map.ranges_since[one.group]
-        }
-        if not epochs:
-            return [], []
-        floors, stored = (
-            intent_floors([hosted[group] for group in epochs if group in hosted]),
-            ViewPages(replicas[0].storage),
-        )
+        for _ in range(_VIEWS):
+            await asyncio.sleep(self._world.network.latency_us() / _US_PER_S)
+            if readable := [one for one in replicas if _is_readable(one, shard_map)]:
+                yield self._in_view(readable, shard_map)
+
+    def _in_view(self, replicas: Sequence[Replica], shard_map: ShardMap) -> _Reads:
+        epochs = {one.group: one.view.ownership.epoch for one in replicas}
+        floors, stored = intent_floors(replicas), ViewPages(replicas[0].storage)
         rows = {
             number: keys.entity_prefix(group, account.collection) + account.uuid
             for number, account in enumerate(self._accounts)
@@ -145,3 +142,7 @@ class Statements:
         }
         values = with_committed(stored, floors).multi_get(list(rows.values()))
         return list(zip(rows, values, strict=True)), view_stamps(stored, epochs, floors, self._collections)
+
+
+def _is_readable(replica: Replica, shard_map: ShardMap) -> bool:
+    return NodeGuard([replica], shard_map.ranges_since).is_readable

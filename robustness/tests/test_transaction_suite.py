@@ -38,11 +38,11 @@ def test_three_nodes_survive_a_kill_a_pause_and_a_partition(tmp_path):
     assert [each["fault"] for each in played] == faults
 
 
-def read_without_snapshots(monkeypatch):
+def read_eventually(monkeypatch):
     with_options = AsyncThemisClient.with_options
 
     def weakened(self, **options):
-        return with_options(self, **{**options, "consistency": "strong"} if "consistency" in options else options)
+        return with_options(self, **{**options, "consistency": "eventual"} if "consistency" in options else options)
 
     monkeypatch.setattr(AsyncThemisClient, "with_options", weakened)
 
@@ -73,7 +73,7 @@ def skip_pages(monkeypatch):
 @pytest.mark.parametrize(
     ("plant", "caught_by", "unaffected"),
     [
-        (read_without_snapshots, {"audits"}, {"transfers", "feed"}),
+        (read_eventually, {"audits"}, {"transfers", "feed"}),
         (send_no_checks, {"list-append"}, {"transfers", "feed"}),
         (send_no_versions, {"transfers", "list-append"}, {"feed"}),
         (skip_pages, {"feed"}, {"audits", "transfers", "list-append"}),

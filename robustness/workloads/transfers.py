@@ -12,6 +12,7 @@ from themis import AsyncDatabaseTransaction, AsyncThemisClient
 
 _OPENING_BALANCE: Final = 1000
 _AMOUNT_MAX: Final = 100
+_WHOLE_LEVELS: Final = ("strong", "strong", "snapshot")
 _TRANSFER: Final = """
     LET moved = (
         FOR account IN @@accounts
@@ -87,11 +88,11 @@ class BankWorkload:
         steps.append(await client.db.run_transaction(read))
 
     async def _audit_by_query(self, client: TransactionClient, steps: list[Step]) -> None:
-        db = client.db.with_options(consistency="snapshot")
+        db = client.db.with_options(consistency=client.rng.choice(_WHOLE_LEVELS))
         steps.append(Audit(tuple(await db.query(client.rng.choice(_AUDITS), {"@accounts": self._accounts}))))
 
     async def _audit_by_batch(self, client: TransactionClient, steps: list[Step]) -> None:
-        db = client.db.with_options(consistency="snapshot")
+        db = client.db.with_options(consistency=client.rng.choice(_WHOLE_LEVELS))
         steps.append(Audit(tuple(map(_balance, await db.collection(self._accounts).get_many(list(self.opening))))))
 
 

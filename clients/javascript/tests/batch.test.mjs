@@ -19,7 +19,7 @@ import { itemError } from "./scripted_server.mjs";
 const urn = (uuid) => `urn:themis:document:default:users:${uuid}`;
 const empty = (uuids) => Object.fromEntries(uuids.map((uuid) => [uuid, {}]));
 
-test("only reads are grouped by leader, and results keep input order", async (t) => {
+test("a strong read is one request, and results keep input order", async (t) => {
   const cluster = await serve(t, 3);
   const client = connect(t, cluster.urls);
   const uuids = newUuids(60);
@@ -29,8 +29,7 @@ test("only reads are grouped by leader, and results keep input order", async (t)
     uuids,
   );
   const got = await client.batchGet("document", "users", uuids);
-  const [, ...reads] = cluster.requests();
-  assert.deepEqual(reads.map(({ node }) => node).sort(), [0, 1, 2]);
+  assert.equal(cluster.requests().length, 2);
   assert.deepEqual(
     [...got],
     uuids.map((_, i) => ({ i })),
@@ -146,7 +145,8 @@ test("a response at its size limit is continued without counting as a retry", as
   const uuids = newUuids(25);
   (await client.batchPut("document", "users", empty(uuids))).raiseForErrors();
   server.responseItemsMax = 10;
-  assert.deepEqual((await client.batchGet("document", "users", uuids)).toArray(), new Array(25).fill({}));
+  const got = await client.batchGet("document", "users", uuids, { consistency: "eventual" });
+  assert.deepEqual(got.toArray(), new Array(25).fill({}));
 });
 
 test("items already read are kept if the continuation fails", async (t) => {
@@ -156,7 +156,7 @@ test("items already read are kept if the continuation fails", async (t) => {
   (await client.batchPut("document", "users", empty(uuids))).raiseForErrors();
   server.responseItemsMax = 2;
   server.faults = [{ action: "status", path: "/batch/get", skip: 1, times: 99 }];
-  const { ok, failed } = await client.batchGet("document", "users", uuids);
+  const { ok, failed } = await client.batchGet("document", "users", uuids, { consistency: "eventual" });
   assert.equal(ok.length, 2);
   assert.deepEqual(
     failed.map(({ index, error }) => [index, error.constructor]),

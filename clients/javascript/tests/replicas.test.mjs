@@ -483,9 +483,9 @@ test("follower batch reads go to few nearby nodes; strong reads and writes go to
   (await client.batchGet("document", "users", uuids, { consistency: "eventual" })).raiseForErrors();
   assert.equal(nodes(), "b");
   (await client.batchGet("document", "users", uuids)).raiseForErrors();
-  assert.equal([...nodes()].sort().join(""), "abc");
+  assert.match(nodes(), /^b[ac]$/);
   (await client.batchPut("document", "users", Object.fromEntries(uuids.map((uuid) => [uuid, {}])))).raiseForErrors();
-  assert.match(nodes().slice(3), /^[ac]$/);
+  assert.match(nodes().slice(2), /^[ac]$/);
 });
 
 test("a batch reuses one of several equally near nodes", async (t) => {

@@ -38,16 +38,13 @@ def urn(uuid: str) -> str:
     return str(Urn("document", "default", "users", uuid))
 
 
-def test_only_reads_are_grouped_by_leader_and_returned_in_input_order(
-    cluster: ScriptedServer, connect: Connect
-) -> None:
+def test_a_strong_read_is_one_request_and_keeps_input_order(cluster: ScriptedServer, connect: Connect) -> None:
     client, uuids = connect(cluster.urls), new_uuids(60)
     put = client.batch_put("document", "users", {uuid: {"i": i} for i, uuid in enumerate(uuids)})
     assert [result.urn.uuid for result in put.ok] == uuids
     assert put
     got = client.batch_get("document", "users", uuids)
-    _, *reads = cluster.entity_requests()
-    assert sorted(seen.node for seen in reads) == [0, 1, 2]
+    assert len(cluster.entity_requests()) == 2
     assert list(got) == [{"i": i} for i in range(60)]
     assert (got[7], got[:2], len(got)) == ({"i": 7}, [{"i": 0}, {"i": 1}], 60)
     assert got.entities()[uuids[3]].version == put.ok[3].version
@@ -130,7 +127,7 @@ def test_a_full_response_is_continued_without_counting_as_a_retry(server: Script
     client, uuids = connect(server.urls, max_retries=0), new_uuids(25)
     client.batch_put("document", "users", {uuid: {} for uuid in uuids}).raise_for_errors()
     server.answer_items_max = 10
-    assert list(client.batch_get("document", "users", uuids)) == [{}] * 25
+    assert list(client.batch_get("document", "users", uuids, consistency="eventual")) == [{}] * 25
 
 
 def test_a_server_with_lower_limits_gets_smaller_batches(server: ScriptedServer, connect: Connect) -> None:
@@ -229,18 +226,23 @@ def test_what_was_read_is_kept_when_the_rest_cannot_be(server: ScriptedServer, c
     client.batch_put("document", "users", {uuid: {} for uuid in uuids}).raise_for_errors()
     server.answer_items_max = 2
     server.faults = [Fault("status", path="/batch/get", skip=1, times=99)]
-    got = client.batch_get("document", "users", uuids)
+    got = client.batch_get("document", "users", uuids, consistency="eventual")
     assert [entity.urn.uuid for entity in got.ok] == uuids[:2]
     assert [type(failure.error) for failure in got.failed] == [Unavailable] * 3
+
+
+def put_at(client, server: ScriptedServer, *nodes: int):
+    """Write a batch that has a request for each of these nodes."""
+    return client.batch_put("document", "users", {uuid: {} for uuid in uuids_at(server, *nodes)}, ordered=False)
 
 
 def test_a_batch_does_not_wait_for_one_whose_nodes_hang(connect: Connect) -> None:
     with ScriptedServer(4) as server, ThreadPoolExecutor(1) as elsewhere:
         client = connect(server.urls, max_retries=0, parallel=2, timeout=60)
         server.faults = [Fault("delay", path="/batch", node=node, delay_s=60) for node in (0, 1)]
-        hanging = elsewhere.submit(client.batch_get, "document", "users", uuids_at(server, 0, 1))
+        hanging = elsewhere.submit(put_at, client, server, 0, 1)
         wait_until(lambda: len(server.entity_requests()) == 2, 20)
-        assert list(client.batch_get("document", "users", uuids_at(server, 2, 3))) == [None, None]
+        assert len(put_at(client, server, 2, 3).ok) == 2
         assert not hanging.done()
         server.drop_connections()
 
@@ -257,7 +259,7 @@ def test_all_requests_of_a_batch_are_made_in_the_callers_context(cluster: Script
     cluster.faults = [Fault("delay", path="/batch", delay_s=0.1, times=3)]
     token = span.set("mine")
     try:
-        client.batch_get("document", "users", uuids_at(cluster, 0, 1, 2))
+        put_at(client, cluster, 0, 1, 2)
     finally:
         span.reset(token)
     assert seen == ["mine"] * 3

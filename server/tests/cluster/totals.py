@@ -30,5 +30,5 @@ def totals(db: ThemisClient, keys: Sequence[str]) -> set[int]:
     sums = {sum(account["balance"] for account in some) for some in found}
     for text in _QUERIES:
         params = {"keys": list(keys)} if "@keys" in text else {}
-        sums |= {sum(db.query(text, params, batch_size=size)) for size in (1000, 1000, 2)}
+        sums |= {sum(db.with_options(batch_size=size).query(text, params)) for size in (1000, 1000, 2)}
     return sums

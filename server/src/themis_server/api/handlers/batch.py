@@ -33,6 +33,7 @@ class BatchHandlers:
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
         self._batches = gateway.batches
+        self._snapshots = gateway.snapshots
         self._atomic_reads = gateway.atomic_reads
         self._pinned = gateway.pinned_snapshots
         self._context = gateway.context
@@ -52,9 +53,10 @@ class BatchHandlers:
         self._check_count(request.urns)
         call.use_urns(request.urns)
         consistency = await in_transaction(call, consistency, self._pinned)
-        results, sources = await self._atomic_reads.read(
-            consistency, lambda level: self._batches.read(self._context(level, call.principal), request.urns)
-        )
+        async with self._snapshots.for_reads(consistency) as consistency:
+            results, sources = await self._atomic_reads.read(
+                consistency, lambda level: self._batches.read(self._context(level, call.principal), request.urns)
+            )
         parts: list[bytes] = []
         size = 0
         for urn, stored, error in results:

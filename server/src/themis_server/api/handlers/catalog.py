@@ -301,7 +301,8 @@ class CatalogHandlers:
         async def read(consistency: Consistency) -> tuple[dict[str, int], Provenance]:
             return await self._listing.count(await self._resolve(call, consistency))
 
-        counts, sources = await self._gateway.atomic_reads.read(consistency_of(call, call.query()), read)
+        async with self._gateway.snapshots.for_reads(consistency_of(call, call.query())) as requested:
+            counts, sources = await self._gateway.atomic_reads.read(requested, read)
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
         return Response(200, _encode(body), multi_shard_headers(sources))

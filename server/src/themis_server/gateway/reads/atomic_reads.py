@@ -31,8 +31,7 @@ class AtomicReader:
     ) -> tuple[T, Provenance]:
         """Return the result of `read`, which may be called several times, also with the consistency of a snapshot."""
         if not is_strong(requested):
-            async with self._snapshots.for_reads(requested) as consistency:
-                return await read(consistency)
+            return await read(requested)
         for pause_s in _PAUSES_S:
             if pause_s:
                 await asyncio.sleep(pause_s)

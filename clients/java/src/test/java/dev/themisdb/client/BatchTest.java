@@ -125,7 +125,7 @@ class BatchTest {
             });
     List<String> uuids = Nodes.uuidsAt(0, 0, 0, 0, 0);
     try (ThemisClient client = builder(nodes).build()) {
-      BatchGetResult result = client.batchGet("document", "things", uuids);
+      BatchGetResult result = client.batchGet("document", "things", uuids, ReadOptions.eventual());
       assertEquals(
           uuids.subList(0, 2), result.ok().stream().map(entity -> entity.urn().uuid()).toList());
       assertEquals(3, result.failed().size());
@@ -161,7 +161,8 @@ class BatchTest {
 
   private static Future<BatchGetResult> reading(ThemisClient client, List<String> uuids) {
     FutureTask<BatchGetResult> task =
-        new FutureTask<>(() -> client.batchGet("document", "things", uuids));
+        new FutureTask<>(
+            () -> client.batchGet("document", "things", uuids, ReadOptions.eventual()));
     new Thread(task, "reading").start();
     return task;
   }

@@ -74,7 +74,10 @@ class OpenTelemetryTest {
   void batchSpansAreChildrenOfCaller() {
     List<String> uuids = Nodes.uuidsAt(0, 1, 2);
     try (ThemisClient client = traced(ThemisClient.builder(), 3)) {
-      assertEquals(3, spansBelowCaller(() -> client.batchGet("document", "things", uuids)));
+      assertEquals(
+          3,
+          spansBelowCaller(
+              () -> client.batchGet("document", "things", uuids, ReadOptions.eventual())));
     }
   }
 
@@ -83,7 +86,10 @@ class OpenTelemetryTest {
 
     List<String> uuids = Nodes.uuidsAt(0, 1);
     try (AsyncThemisClient client = traced(AsyncThemisClient.builder(), 2)) {
-      assertEquals(2, spansBelowCaller(() -> client.batchGet("document", "things", uuids).join()));
+      assertEquals(
+          2,
+          spansBelowCaller(
+              () -> client.batchGet("document", "things", uuids, ReadOptions.eventual()).join()));
     }
   }
 

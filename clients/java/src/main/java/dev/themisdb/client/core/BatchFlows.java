@@ -89,7 +89,9 @@ public final class BatchFlows {
     return run.runWhole(items)
         .then(
             fits ->
-                fits ? Step.done(results) : getInSnapshot(core, deadline, freshness, items, results))
+                fits
+                    ? Step.done(results)
+                    : getInSnapshot(core, deadline, freshness, items, results))
         .map(done -> readResult(done, addresses, names));
   }
 
