@@ -12,7 +12,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Sequence
 from random import Random
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from robustness.simulation.gateway import SimulatedGateway, running_gateways
 from robustness.simulation.invariants import require
@@ -29,6 +29,8 @@ from themis_server.statemachine import rules
 from themis_server.statemachine.committed_intents import with_committed
 from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
+from themis_server.storage.engine import ReadView
+from themis_server.storage.placement import PlacementKey
 from themis_server.storage.view_pages import ViewPages
 
 if TYPE_CHECKING:
@@ -96,7 +98,7 @@ class Statements:
         found, stamps = list[tuple[int, bytes | None]](), list[ReadStamp]()
         for number in self._random.choices(range(len(self._accounts)), k=4):
             account = self._accounts[number]
-            owner = gateway.shards.routing.topology.shard_map.owner(account.key)
+            owner = gateway.shards.routing.topology.shard_map.owner(PlacementKey(account.key))
             entity = await gateway.shards.read_one(owner, account.collection.to_bytes(4) + account.uuid, STRONG, True)
             found.append((number, entity.stored))
             stamps += entity.served.stamps
@@ -134,11 +136,12 @@ class Statements:
 
     def _in_view(self, replicas: Sequence[Replica], shard_map: ShardMap) -> _Reads:
         epochs = {one.group: one.view.ownership.epoch for one in replicas}
-        floors, stored = intent_floors(replicas), ViewPages(replicas[0].storage)
+        # Nothing runs meanwhile, so the state itself is a view.
+        floors, stored = intent_floors(replicas), ViewPages(cast("ReadView", replicas[0].storage))
         rows = {
             number: keys.entity_prefix(group, account.collection) + account.uuid
             for number, account in enumerate(self._accounts)
-            if (group := shard_map.groups[shard_map.owner(account.key)]) in epochs
+            if (group := shard_map.groups[shard_map.owner(PlacementKey(account.key))]) in epochs
         }
         values = with_committed(stored, floors).multi_get(list(rows.values()))
         return list(zip(rows, values, strict=True)), view_stamps(stored, epochs, floors, self._collections)

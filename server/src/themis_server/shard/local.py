@@ -306,8 +306,8 @@ class LocalHost:
             return placeholder
 
         def to_result(fields: Sequence[object], served: ReadGrant | ReadResultT) -> ReadResultT:
-            if isinstance(served, ReadGrant | PageResult | LookupResult) and served.stamps:
-                return result_type(served.role, served.lag_ms, served.version, *fields, stamps=served.stamps)
+            if stamps := getattr(served, "stamps", ()):  # points and change feeds have none
+                return result_type(served.role, served.lag_ms, served.version, *fields, stamps=stamps)
             return result_type(served.role, served.lag_ms, served.version, *fields)
 
         with held:
