@@ -58,6 +58,9 @@ def test_a_range_fails_until_its_attribute_is_converted(db, convert, is_indexed)
     for name, bound in BOUNDS.items():
         if is_indexed:
             calls.create_index([name])
+        if name == "at":  # times compare by time in any spelling
+            assert [one["_key"] for one in calls.find({name: {"$gt": bound}})] == ["more"]
+            continue
         for call in (calls.find, calls.count, calls.delete_where):
             for sign in ("$gt", "$lt"):
                 with pytest.raises(themis.QueryError, match="themis convert"):

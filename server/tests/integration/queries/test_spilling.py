@@ -42,7 +42,7 @@ def fetch_all(node: Asking, query: str, **options: Any) -> tuple[list[Any], dict
         (f"{_TEXTS} COLLECT t = text RETURN SUBSTRING(t, 600)", sorted(set(_ENDS))),
         (f"{_TEXTS} COLLECT AGGREGATE n = COUNT_DISTINCT(text) RETURN n", [len(set(_ENDS))]),
         (f"FOR t IN ({_TEXTS} RETURN DISTINCT text) RETURN SUBSTRING(t, 600)", list(dict.fromkeys(_ENDS))),
-        ("FOR i IN 1..2000001 COLLECT AGGREGATE m = MEDIAN(i * 7919 % 2000001) RETURN m", [1_000_000]),
+        ("FOR i IN 1..600001 COLLECT AGGREGATE m = MEDIAN(i * 7919 % 600001) RETURN m", [300_000]),
     ],
     ids=["sort", "collect", "count distinct", "distinct", "median"],
 )

@@ -272,6 +272,12 @@ def test_a_primary_key_is_found_in_its_usual_spellings(stored: str, condition: s
     assert found.rows == [stored]
 
 
+def test_a_number_is_added_to_a_time_and_appended_to_other_text() -> None:
+    for text in ("2026-03-0", "2026-02-28T23:59:59.999Z", "2026-03-0"):
+        for operand, params in (("@t", {"t": text}), (f"'{text}'", {})):
+            assert rows(f"RETURN {operand} + 1 == DATE_ISO8601(2026, 3, 1)", **params) == [True]
+
+
 def test_values_that_are_no_times_keep_their_place() -> None:
     values = [None, True, -1e300, "", 9e15, "never", [], {}]
 

@@ -31,7 +31,7 @@ def with_casts(
 ) -> Sequence[Node]:
     """Cast the operands of a comparison to a common type, given the lineage of the values that it takes from each."""
     sides = list(map(_roots, compared))
-    operands = with_time_casts(operands, sides, is_equality=is_equality)
+    operands = with_time_casts(operands, sides, parameters, is_equality=is_equality)
     declared = {one.sql_type for side in sides for one in side} - {""}
     if not declared:
         return _with_member_casts(operands, compared, parameters)

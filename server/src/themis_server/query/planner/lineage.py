@@ -115,7 +115,10 @@ def select(lineage: Lineage, selector: Selector = EACH) -> Lineage:
     inherited = Source.GIVEN if any([not one.path for one in found]) else Source.UNKNOWN
     if typed := {one.owner for one in found if one.sql_type and not one.path}:  # other collections may lack the type
         found += [one for one in lineage if not one.path and one.source <= Source.UNKNOWN and one.owner not in typed]
-    return frozenset(found + [one for one in lineage if not one.path and one.source <= inherited])
+    known = {one.owner for one in found if one.time and one.owner and not one.path}  # the time of a point is only that
+    return frozenset(
+        found + [one for one in lineage if not one.path and one.source <= inherited and one.owner not in known]
+    )
 
 
 def select_path(lineage: Lineage, path: Iterable[Selector]) -> Lineage:

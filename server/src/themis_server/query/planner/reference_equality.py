@@ -349,7 +349,7 @@ class ReferenceEquality:
                 return GIVEN
             case Call("POINTS", arguments):
                 windows = next(map(self._constant, arguments[4:]), None)
-                return computed(inputs) | of_points(windows, self._parameters)
+                return of_points(inputs, windows, self._parameters)
             case Call(name, arguments):
                 return result_lineage(name, arguments, inputs)
             case Binary():

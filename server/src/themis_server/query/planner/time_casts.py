@@ -15,30 +15,26 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from themis_server.query.planner.lineage import STORED, Lineage, Origin, Source, computed, nested, union
+from themis_server.query.planner.lineage import STORED, Lineage, Origin, Source, computed, union
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Member, Node, Object, Spread
+from themis_server.query.values.canonical import EACH
 from themis_server.query.values.times import UNITS
 from themis_server.query.walk import children, map_children
+from themis_server.storage.time_keys import is_time
 
 TO_TIME: Final = "TO_TIME"
+_POINTS: Final = "POINTS()"
+"""The owner of what is in a point; no collection has this name."""
 _TEXT: Final = "text"
 _NUMBER: Final = "number"
 _MILLISECONDS: Final = "ms"
-_RESULTS: Final = dict.fromkeys(("DATE_NOW", "DATE_TIMESTAMP"), _MILLISECONDS) | dict.fromkeys(
-    (
-        "DATE_ADD",
-        "DATE_SUBTRACT",
-        "DATE_TRUNC",
-        "DATE_ROUND",
-        "DATE_ISO8601",
-        "DATE_UTCTOLOCAL",
-        "DATE_LOCALTOUTC",
-        TO_TIME,
-    ),
-    _TEXT,
+_TEXT_RESULTS: Final = frozenset(
+    {"DATE_ADD", "DATE_SUBTRACT", "DATE_TRUNC", "DATE_ROUND", "DATE_ISO8601", "DATE_UTCTOLOCAL", "DATE_LOCALTOUTC"}
+    | {TO_TIME}
 )
+_RESULTS: Final = {"DATE_NOW": _MILLISECONDS, "DATE_TIMESTAMP": _MILLISECONDS} | dict.fromkeys(_TEXT_RESULTS, _TEXT)
 _NUMBERS_OF_TIMES: Final = frozenset({"FLOOR", "CEIL", "ROUND", "AVERAGE", "AVG", "MEDIAN", "PERCENTILE"})
 """Their result is a time if their argument has times."""
 _CONSTANT_KINDS: Final = {"str": _TEXT, "int": _NUMBER, "float": _NUMBER, "ExactFloat": _NUMBER}
@@ -65,8 +61,8 @@ def _computed(inputs: Sequence[Lineage], time: str) -> Lineage:
     return frozenset([one._replace(time=time) for one in found]) if time else found
 
 
-def of_points(windows: Node | None, parameters: Parameters) -> Lineage:
-    """Return the lineage of the times in the result of POINTS, given its last argument."""
+def of_points(inputs: Sequence[Lineage], windows: Node | None, parameters: Parameters) -> Lineage:
+    """Return the lineage of the result of POINTS, given its last argument."""
     unit: Any = None
     if isinstance(windows, Object):
         members = [one for one in windows.members if isinstance(one, Member) and isinstance(one.key, Literal)]
@@ -80,12 +76,13 @@ def of_points(windows: Node | None, parameters: Parameters) -> Lineage:
             return str(params[name].get("unit") if isinstance(params[name], dict) else params[name])
 
         unit = parameters.decide((name, "unit"), given_unit)
-    time = Origin((), Source.STORED, time=unit if unit in UNITS else _MILLISECONDS)
-    return nested(nested(frozenset({time}), "time"))
+    time = Origin((EACH, "time"), Source.GIVEN, owner=_POINTS, time=unit if unit in UNITS else _MILLISECONDS)
+    others = [one._replace(owner=_POINTS) if one.source is Source.GIVEN else one for one in computed(inputs)]
+    return frozenset([time, *others])
 
 
 def with_time_casts(
-    operands: Sequence[Node], sides: Sequence[Sequence[Origin]], *, is_equality: bool
+    operands: Sequence[Node], sides: Sequence[Sequence[Origin]], parameters: Parameters, *, is_equality: bool
 ) -> Sequence[Node]:
     """Cast the operands of a comparison, given the origins of the values that it takes from each."""
     times = {one.time for side in sides for one in side} - {""}
@@ -99,7 +96,7 @@ def with_time_casts(
         ]
     if is_equality and any([one.source > Source.UNKNOWN and not one.is_integer for side in sides for one in side]):
         return operands  # references are equal if they name the same document
-    operands = [_as_sum(one, is_with_number=times != {_TEXT}) for one in operands]
+    operands = [_as_sum(one, parameters, is_with_number=times != {_TEXT}) for one in operands]
     kinds = [_kind(operand, side, unit) for operand, side in zip(operands, sides, strict=True)]
     if len(set(kinds) - {None}) == 1 and "" not in kinds:
         return operands
@@ -115,7 +112,7 @@ def with_all_time_casts(node: Node) -> tuple[Node, Lineage]:
     operands, inputs = [one for one, _ in traced], [lineage for _, lineage in traced]
     is_range = isinstance(node, Call) and node.name == "IN_RANGE"
     if is_range or (isinstance(node, Binary) and node.operator in (*MIRRORED, "IN", "NOT IN")):
-        operands[:3] = with_time_casts(operands[:3], list(map(list, inputs[:3])), is_equality=False)
+        operands[:3] = with_time_casts(operands[:3], list(map(list, inputs[:3])), Parameters({}), is_equality=False)
     rest = iter(operands)
     changed = map_children(node, lambda _: next(rest))
     if isinstance(node, Binary):
@@ -155,17 +152,25 @@ def _written_kind(node: Node) -> str:
     return ""
 
 
-def _as_sum(node: Node, *, is_with_number: bool) -> Node:
+def _as_sum(node: Node, parameters: Parameters, *, is_with_number: bool) -> Node:
     """A time plus a number is a later time. Subtraction reads a time as milliseconds, where `+` would append to it."""
     if not isinstance(node, Binary) or node.operator != "+":
         return node
-    terms = [_as_sum(one, is_with_number=is_with_number) for one in (node.left, node.right)]
+    terms = [_as_sum(one, parameters, is_with_number=is_with_number) for one in (node.left, node.right)]
     kinds = list(map(_written_kind, terms))
-    has_literal_text = any([isinstance(one, Literal) and isinstance(one.value, str) for one in terms])
-    if has_literal_text or not (_NUMBER in kinds or (is_with_number and _TEXT not in kinds)):
+    is_sum = _NUMBER in kinds or (is_with_number and _TEXT not in kinds)
+    if not is_sum or any([_is_other_text(one, parameters) for one in terms]):
         return node
     left, right = [one if _written_kind(one) == _NUMBER else Binary("-", one, Literal(0), at=one.at) for one in terms]
     return replace(node, left=left, right=right)
+
+
+def _is_other_text(node: Node, parameters: Parameters) -> bool:
+    """Whether it is a constant string that is no time."""
+    match node:
+        case Parameter(name, "str"):
+            return not parameters.decide((name, TO_TIME), lambda params: is_time(params[name]))
+    return isinstance(node, Literal) and isinstance(node.value, str) and not is_time(node.value)
 
 
 def _cast(node: Node, unit: str) -> Node:
