@@ -64,6 +64,35 @@ def test_parameters_and_defaults_keep_their_digits(db: ThemisClient) -> None:
     assert db.query(total) == [str(5 * Decimal(AMOUNT))]
 
 
+def test_filters_pages_and_updates_use_all_digits(db: ThemisClient) -> None:
+    amounts = [1 + n * Decimal("1e-18") for n in range(-2, 3)]
+    db.create_collection("purses", "document")
+    purses, above = db.collection("purses"), {"x": {"$gt": amounts[3]}}
+    purses.put_many({f"p{9 - n}": {"x": x, "text": "coins", "embedding": [1, n]} for n, x in enumerate(amounts)})
+
+    assert [one["_key"] for one in purses.find(above)] == ["p5"]
+    assert purses.count({"x": {"$in": amounts[:2]}}) == 2
+    after = None
+    for key in ("p9", "p8", "p7", "p6", "p5"):
+        page = purses.find({"x": {"$gte": amounts[0]}}, sort="x", limit=1, after=after)
+        assert [one["_key"] for one in page] == [key]
+        after = page.next_cursor
+    found = purses.search("coins", fields=["text"], filter={"x": {"$gte": amounts[3]}}, facets=["x"])
+    assert (found.total, len(found.facets["x"])) == (2, 2)
+    assert [one.key for one in purses.vector_search([1, 0], filter=above)] == ["p5"]
+    assert [change.key for change in purses.changes(since="start", follow=False, filter=above)] == ["p5"]
+
+    purses.update("p5", add_to_set={"seen": {"$each": amounts}})
+    purses.update("p5", pull={"seen": amounts[1]})
+    assert [Decimal(str(one)) for one in purses.get("p5")["seen"]] == [amounts[0], *amounts[2:]]
+    assert purses.delete_where({"x": amounts[1]}) == 1
+    assert purses.get("p8") is None
+
+    db.create_index("purses", ["x"], unique=True, wait=True)
+    inserted = "FOR x IN @new INSERT {x} INTO purses OPTIONS {ignoreErrors: true} RETURN 1"
+    assert len(db.query(inserted, new=amounts)) == 1
+
+
 def test_constraints_use_all_digits(db: ThemisClient) -> None:
     tiny = Decimal("1e-18")
     _table(db, "owners", {}, primary_key=["id"]).put_many([{"id": 1}, {"id": 2**53 + 1}])

@@ -20,6 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.filters.elements import array_matching_of
 from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
+from themis_server.storage import exact_json
 
 _COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms", "array_matching")
 _MEMBERS: Final = {
@@ -37,7 +38,7 @@ _ENVELOPE_DEPTH: Final = 3
 _SORT_PATHS_MAX: Final = 16
 _read_decoder: Final = msgspec.json.Decoder(models.DocumentRead)
 _write_decoder: Final = msgspec.json.Decoder(models.DocumentWrite)
-_encode: Final = msgspec.json.Encoder().encode
+_encode: Final = exact_json.encode
 
 
 class DocumentRequestParser:
@@ -89,7 +90,7 @@ class DocumentRequestParser:
     ) -> Selection:
         """Validate what all bodies share, and return the collection and the filter."""
         check_document(raw, self._body_rules)
-        where = {} if body.filter is UNSET else msgspec.json.decode(body.filter)
+        where = {} if body.filter is UNSET else exact_json.decode(body.filter)
         if not isinstance(where, dict):
             raise _invalid('filter must be an object, such as {"lang": "en"}', "filter")
         collection = QualifiedName(body.namespace or "default", body.collection)

@@ -269,7 +269,7 @@ def _elements(json: bytes) -> list[Raw]:
 
 
 def _identity(element: Raw) -> Any:
-    return sort_key(msgspec.json.decode(element))
+    return sort_key(exact_json.decode(element))
 
 
 def _push(current: bytes, added: bytes) -> bytes:

@@ -42,7 +42,7 @@ _SEND_BYTES: Final = 1 << 20
 _RECONNECT: Final = b"retry: 1000\n\n"
 
 _encode: Final = msgspec.json.Encoder().encode
-_filter_decoder: Final = msgspec.json.Decoder(dict[str, Any])
+_filter_decoder: Final = msgspec.json.Decoder(dict[str, Any], float_hook=exact_json.parse_float)
 _request_decoder: Final = msgspec.json.Decoder(models.ChangesRequest)
 
 _Send = Callable[[bytes], Awaitable[None]]

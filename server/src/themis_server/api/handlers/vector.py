@@ -33,7 +33,7 @@ class _FilterOnly(msgspec.Struct):
     filter: dict[str, Any] = {}
 
 
-_filter_decoder: Final = msgspec.json.Decoder(_FilterOnly)
+_filter_decoder: Final = msgspec.json.Decoder(_FilterOnly, float_hook=exact_json.parse_float)
 
 
 class VectorHandlers:

@@ -16,8 +16,11 @@ from themis_server.coordinator.document_filters import parse_path
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.filters.aql import BindParameters
 from themis_server.query.filters.conditions import member_at
+from themis_server.storage import exact_json
 
 _DIGEST_BYTES: Final = 12
+_encode_scope: Final = exact_json.canonical_encoder("sorted")
+_decode_position: Final = exact_json.decoder(list[Any])
 
 
 class SortField(NamedTuple):
@@ -69,7 +72,7 @@ class KeysetOrder:
 
     def cursor_after(self, document: dict[str, Any]) -> str:
         """Return the cursor that continues after a document."""
-        position = msgspec.json.encode([field.value(document) for field in self.fields])
+        position = exact_json.encode([field.value(document) for field in self.fields])
         return base64.urlsafe_b64encode(self._digest(position) + position).rstrip(b"=").decode()
 
     def uuid_after(self, cursor: str) -> bytes:
@@ -80,13 +83,13 @@ class KeysetOrder:
             raise _invalid_cursor("it was altered") from None
 
     def _digest(self, position: bytes) -> bytes:
-        scope = msgspec.json.encode([self._scope, self.fields], order="sorted")
+        scope = _encode_scope([self._scope, self.fields])
         return blake2b(scope + position, digest_size=_DIGEST_BYTES).digest()
 
     def _decode(self, cursor: str) -> list[Any]:
         try:
             raw = base64.b64decode(cursor + "=" * (-len(cursor) % 4), altchars=b"-_", validate=True)
-            values = msgspec.json.decode(raw[_DIGEST_BYTES:], type=list[Any])
+            values = _decode_position(raw[_DIGEST_BYTES:])
         except (ValueError, msgspec.DecodeError, RecursionError):
             raise _invalid_cursor("it is not the cursor of a page") from None
         if raw[:_DIGEST_BYTES] != self._digest(raw[_DIGEST_BYTES:]) or len(values) != len(self.fields):

@@ -32,6 +32,7 @@ from themis_server.query.errors import Number
 from themis_server.query.execution.writer import without_system
 from themis_server.security.rights import Principal, Role
 from themis_server.shard.consistency.read_guard import Consistency
+from themis_server.storage import exact_json
 
 
 class _Effects(msgspec.Struct, omit_defaults=True):
@@ -168,7 +169,7 @@ class DocumentRunner:
         page = rows[: shape.limit]
         if len(rows) > shape.limit:
             last = _decode_pair(page[-1])[1] if shape.projection else page[-1]
-            result.next = shape.order.cursor_after(msgspec.json.decode(last))
+            result.next = shape.order.cursor_after(exact_json.decode(last))
         result.results = [_decode_pair(row)[0] for row in page] if shape.projection else page
 
     async def _commit_update(self, update: DocumentUpdate, request: QueryRequest) -> FirstResponse:

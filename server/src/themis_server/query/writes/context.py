@@ -15,6 +15,7 @@ from themis_server.query.planner.write_analysis import WriteSummary
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection
 from themis_server.query.writes.key_numbers import KeyNumbers
+from themis_server.storage import exact_json
 
 _KEY_SEED_BITS: Final = 128
 _PROGRESS_STEP: Final = 1000
@@ -50,7 +51,7 @@ class Findings:
         if document and (fields := refusal.fields.get("fields")):
             _, uuid, _ = write
             violated = (constraint_fields(one) for one in collection.indexes if one.name == refusal.fields.get("index"))
-            self.violations.add(collection.name, uuid, next(violated, tuple(fields)), msgspec.json.decode(document))
+            self.violations.add(collection.name, uuid, next(violated, tuple(fields)), exact_json.decode(document))
 
 
 def writing_store(run: Run) -> WritingStore:

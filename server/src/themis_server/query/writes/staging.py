@@ -31,14 +31,14 @@ from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.missed_searches import MissedSearch, Validation
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 from themis_server.storage.writes import Write
 
 PLACEHOLDER_PREFIXES: Final = range(8 * 10**9, 9 * 10**9)
 KEY_BYTES: Final = 20
 _NUMBER_DIGITS: Final = 9
 
-decode_document: Final = msgspec.json.Decoder(Document).decode
+decode_document: Final = exact_json.decoder(Document)
 
 
 class _Origin(msgspec.Struct, frozen=True, array_like=True, gc=False):
