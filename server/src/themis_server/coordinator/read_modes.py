@@ -8,7 +8,7 @@ from cachetools import TLRUCache
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
-from themis_server.coordinator.failures import FracturedRead
+from themis_server.coordinator.failures import FracturedRead, fractured
 from themis_server.coordinator.request import QueryRequest, ReadMode
 from themis_server.coordinator.writes.atomic_requests import has_writes
 from themis_server.gateway import features
@@ -66,7 +66,11 @@ class ReadModes:
         )
 
     def after(self, request: QueryRequest, fracture: FracturedRead) -> QueryRequest:
-        """Return the request for the next attempt."""
+        """Return the request for the next attempt; raises `ThemisServerError` if a fragment has had its last."""
+        if request.fragment_shards:  # a snapshot of its own would have no stamps to compare with the others
+            if request.fractures == _ATTEMPTS_MAX:
+                raise fractured()
+            return replace(request, fractures=request.fractures + 1)
         attempts, reads, is_short = request.fractures + 1, fracture.reads, fracture.took_s < _SHORT_S
         is_worth_retrying = (
             attempts < _SEARCH_ATTEMPTS_MAX

@@ -167,6 +167,7 @@ class NodeStore:
             view.open()
         if not view.is_complete:
             return LaterReads.ANY
+        self._routed.is_pinned = True
         if may_find_collections:
             view.cover_any()
         return LaterReads.NONE

@@ -22,6 +22,8 @@ class RoutedLookups:
         self._claims: dict[tuple[int, IndexRoute], int] = {}
         """The claims that the node has last read for an index; 0 if the query may not rely on any."""
         self.requests = 0
+        self.is_pinned = False
+        """Whether the query has a cursor that relies on its snapshot alone."""
 
     def lookup(self, collection: Collection, lookup: RoutedLookup, snapshot: Snapshot | None) -> RoutedMatches | None:
         """Ask the node, unless a snapshot of all shards can answer. Its local indexes are as cheap as copies."""
@@ -32,7 +34,7 @@ class RoutedLookups:
                 return None
             if claims and (local := follow_claim(lookup, claims, collection.id, collection.namespace, snapshot.fetch)):
                 return local
-            if claims and snapshot.info.needs_stamps:  # the node's answer would be from a later state
+            if self.is_pinned or (claims and snapshot.info.needs_stamps):  # the node would read a later state
                 return None
         self.requests += 1
         request = RoutedLookupRequest(channel.next_number(), collection, lookup)
