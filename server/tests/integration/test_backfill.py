@@ -9,13 +9,14 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import pytest
 
 from server.tests.backfills import ACCOUNTS, announces_only_what_holds, assert_backfilled, fill_accounts, keep_writing
 from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, contents, ended, start
-from themis import ThemisClient, ThemisError
+from themis import NotFound, ThemisClient, ThemisError
 from themis_server.cli.admin import main
 from tools.waiting import wait_for
 
@@ -169,6 +170,30 @@ def test_a_backup_during_the_backfill_has_a_schema_that_its_documents_satisfy(
     assert "counted" in db.get_schema("users", namespace="restored").checks
     assert ended(db, begun).state == "done"
     assert (db.get_schema("users").schema, len(db.get_schema("users").checks)) == (wanted["schema"]["schema"], 2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("generator", ["uuid", "sequence:ids"])
+def test_a_generated_primary_key_is_announced_once_every_document_has_it(db: ThemisClient, generator: str) -> None:
+    users, size = db.collection("users"), 3000
+    users.put_many({str(uuid4() if generator == "uuid" else 10**6 + n): {} for n in range(size)})
+    schema = {"schema": {}, "primary_key": ["id"], "generated": {"id": generator}}
+    begun, added = start(db, {"name": "users", "schema": schema}), []
+
+    def announces_key() -> bool:
+        try:
+            key = db.get_schema("users").primary_key
+        except NotFound:
+            return False
+        assert not (key and list(db.query("FOR u IN users FILTER u.id == null LIMIT 1 RETURN u")))
+        added.append(users.insert({}))
+        users.put_many([{}, {}])
+        return bool(key)
+
+    wait_for(announces_key, "the primary key", timeout_s=240)
+
+    assert (ended(db, begun).violations, len(added) > 1) == ([], True)
+    assert list(db.query("FOR u IN users RETURN TO_STRING(u.id) == u._key")) == [True] * (size + 3 * len(added))
 
 
 def test_a_schema_that_was_set_without_a_backfill_gets_one(db: ThemisClient) -> None:

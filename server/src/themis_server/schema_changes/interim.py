@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Container
 from typing import Any, Final
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.schema.backfill import required_attributes
 from themis_server.schema.subschemas import REFERENCES, copy_of, subschemas
 from themis_server.storage import exact_json
 
@@ -27,8 +29,12 @@ def interim_schema(new: SchemaRecord, old: SchemaRecord) -> SchemaRecord | None:
         if old.checks.get(name) == text or not any([attribute in text for attribute in filled])
     }
     before = {at: _required(found) for at, found in subschemas(old.schema or {})}
-    if not _relax(shape, filled, before) and checks == new.checks:
+    unfilled = set(new.primary_key).difference(old.primary_key, required_attributes(old.schema))
+    awaits_key = not filled.isdisjoint(unfilled)
+    if not _relax(shape, filled, before) and checks == new.checks and not awaits_key:
         return None
+    if awaits_key:
+        new = replace(new, primary_key=(), primary_key_index=UNSET)
     if new.exact_schema:
         _relax(exact := exact_json.decode(new.exact_schema), filled, before)
         new = replace(new, exact_schema=exact_json.encode(exact).decode())
