@@ -198,6 +198,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("fields that aggregated series lack of each other's", "gateway.series.executor:MISSING_FIELDS_MAX"),
         Limit("windows that a fill makes", "timeseries.grids:WINDOWS_MAX"),
         Limit("aggregates of one query or downsampling rule", "gateway.series.executor:AGGREGATES_MAX"),
+        Limit("earlier tags of edited series that a downsampling target keeps", "gateway.series.retagging:MOVES_MAX"),
         Limit("fields that a query names", "gateway.series.executor:FIELDS_MAX"),
         Limit("queries of one Prometheus remote read", "api.handlers.agents:READ_QUERIES_MAX"),
     ),

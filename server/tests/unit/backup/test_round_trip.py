@@ -320,7 +320,7 @@ _COVERED = {
     "NamespaceOptions": "auto_create_collections query_consistency",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
-        " is_truncated pending_fence downsampling edited_tags"
+        " is_truncated pending_fence downsampling window_moves"
     ),
     "DownsamplingRule": "source every aggregates by zone interval_s created_ms recovery",
     "PendingFence": "replaced is_retained",

@@ -40,8 +40,8 @@ async def edit(node, tags, patch, collection="cpu"):
     await node.entities.write(BACKGROUND, op, text, identify_series(tags).uuid, document, None, None)
 
 
-async def downsample(node, source, into="hours", by=None):
-    request = SeriesRequest(namespace="app", collection=source, tags={}, every="1h", aggregates=("sum",), by=by)
+async def downsample(node, source, into="hours", by=None, **tags):
+    request = SeriesRequest(namespace="app", collection=source, tags=tags, every="1h", aggregates=("sum",), by=by)
     return await run_services(node).downsampler.run(BACKGROUND, request, into)
 
 
@@ -131,6 +131,31 @@ async def test_the_windows_of_other_sources_and_of_deleted_series_stay(node):
     await edit(node, A, {"host": "c"})
     await downsample(node, "cpu")
     assert await stored(node, "hours") == {("b", 0, "n_sum"): 2, ("c", "cellar", 0, "n_sum"): 1}
+
+
+@pytest.mark.parametrize("by", [None, ("host",)])
+@pytest.mark.parametrize("path", ["", "/hashed/"])
+async def test_edits_of_an_identifying_tag_move_only_the_windows_of_their_series(node, by, path):
+    await append(node, "other", {"host": f"{path}x"}, [0], n=[8])
+    await append(node, "hours", {"host": f"{path}y"}, [0], n_sum=[16])
+    for host, value in ("a", 1), ("b", 2):
+        await append(node, "cpu", {"host": path + host}, [0], n=[value])
+    for source in "other", "cpu":
+        await downsample(node, source, by=by)
+    for host in "cdae":
+        await edit(node, {"host": f"{path}a"}, {"host": path + host})
+        await downsample(node, "cpu", by=by, **({"host": [path + host]} if host in "ce" else {}))
+        expected = {host: 1, "b": 2, "x": 8, "y": 16}
+        assert await stored(node, "hours") == {(path + name, 0, "n_sum"): value for name, value in expected.items()}
+
+
+async def test_the_points_of_a_series_that_is_not_selected_stay_in_its_group(node):
+    for host, value in ("a", 1), ("b", 2):
+        await append(node, "cpu", {"host": host, "rack": "r0"}, [0], n=[value])
+    await edit(node, A | {"rack": "r0"}, {"rack": "r1"})
+    for host in "ba":
+        await downsample(node, "cpu", by=("rack",), host=[host])
+    assert await stored(node, "hours") == {("r0", 0, "n_sum"): 2, ("r1", 0, "n_sum"): 1}
 
 
 @pytest.mark.parametrize("edited", ["cpu", "hours"])

@@ -11,12 +11,12 @@ import asyncio
 import math
 from collections.abc import AsyncIterator, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import accumulate
+from functools import partial
 from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
+from themis_server._generated.urn import uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import features
@@ -24,10 +24,11 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest, check_limits
-from themis_server.gateway.series.retagging import Siblings, Windows, edited_names, string_tags
+from themis_server.gateway.series.retagging import Families, Windows, string_tags, with_moves
 from themis_server.gateway.series.source import PointSource
 from themis_server.gateway.series.writer import BeyondRetention, PointWriter
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.keys import collection_key
 from themis_server.metadata.stores.protocol import Put
 from themis_server.timeseries.aggregates import COUNTER_FUNCTIONS
@@ -35,7 +36,7 @@ from themis_server.timeseries.grids import InvalidWindow, Step, parse_window_siz
 from themis_server.timeseries.merging import take_points
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.retention import complete_from
-from themis_server.timeseries.tags import TAG_BYTES_MAX, InvalidTags, identify_series
+from themis_server.timeseries.tags import InvalidTags, identify_series
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN, iso_text
 
 _VALUES: Final = 60_000
@@ -54,7 +55,7 @@ class Portion(NamedTuple):
 class _Changes(NamedTuple):
     removed: Iterable[Series]
     written: Iterable[Series]
-    edited: set[str]
+    moves: Collection[bytes]
 
 
 class Downsampler:
@@ -111,38 +112,39 @@ class Downsampler:
                 else:
                     parts += [replace(part, start=middle), replace(part, end=middle)]
                 continue
-            await self._remember(request.namespace, into, changes.edited)
+            remember = partial(self._remember, request.namespace, into, changes.moves)
+            await retry_conflicts(remember)
             for series in _portions(changes.removed):
                 yield Portion(series, 0)
             for series in _portions(changes.written):
                 yield Portion(series, sum([len(one.points.times) for one in series]))
-            await self._remember(request.namespace, into, changes.edited)  # the appends may have created the target
+            await retry_conflicts(remember)  # the appends may have created the target
 
     async def _changes(self, context: RequestContext, request: SeriesRequest, into: str, last_window: int) -> _Changes:
         """Compute windows, and compare them with the stored ones where they cannot simply replace those."""
-        found, _ = await self._executor.run(context, request)
+        found, selected = await self._executor.run_with_documents(context, request)
         if not (windows := await asyncio.to_thread(_by_target_series, found, request.by)):
-            return _Changes((), (), set())
+            return _Changes((), (), ())
         # Read after the points, so that it covers whatever retention and edits have done meanwhile.
         name = QualifiedName(request.namespace, request.collection)
         source = await self._gateway.resolver.resolve(context, name, Action.READ)
         record = source.collection.record
         earliest = complete_from(record.options.points_retention_days, record.points_expired_ms, self._clock.unix_ms())
-        edited = {*record.edited_tags, *await edited_names(self._gateway, source, request.by)}
-        if (target := await self._target(context, request.namespace, into)) is None:
-            return _Changes((), windows.values(), edited)
-        edited.update(target.collection.record.edited_tags)
-        siblings, first = Siblings(windows, edited), min([one.points.times.item(0) for one in windows.values()])
-        wanted = await siblings.find(self._gateway, target)
+        target = await self._target(context, request.namespace, into)
+        families = Families(self._gateway, windows, request.by)
+        await families.trace(source, selected, b"" if target is None else target.collection.record.window_moves)
+        if target is None:
+            return _Changes((), windows.values(), families.moves)
+        wanted, first = await families.left(target), min([one.points.times.item(0) for one in windows.values()])
         end = max([one.points.times.item(-1) for one in windows.values()]) + 1 if wanted else earliest
         if first < earliest:
             wanted |= {uuid: one.tags for uuid, one in windows.items()}
         if not wanted:
-            return _Changes((), windows.values(), edited)
+            return _Changes((), windows.values(), families.moves)
         stored = await self._stored(target, wanted, (first, end), may_grow=request.may_grow)
         written: Iterable[Series] = windows.values()
         if first < earliest:
-            written, any_stored = await asyncio.to_thread(siblings.without_stored, stored, earliest)
+            written, any_stored = await asyncio.to_thread(families.without_stored, stored, earliest)
             if any_stored and last_window < earliest:
                 raise _invalid(
                     f"the window of {iso_text(last_window)} cannot be brought up to date, as the retention of "
@@ -151,10 +153,10 @@ class Downsampler:
                     "/every",
                 )
         if not features.is_enabled(features.Feature.REMOVED_VALUES, self._gateway.routing.topology.current):
-            return _Changes((), written, edited)
-        removals = await asyncio.to_thread(siblings.removals, stored, earliest)
-        kept = await self._deleted(source, {uuid: one.tags for uuid, one in removals.items()})
-        return _Changes([one for uuid, one in removals.items() if uuid not in kept], written, edited)
+            return _Changes((), written, families.moves)
+        if request.tags:
+            await families.spare_others(source, selected)
+        return _Changes(await asyncio.to_thread(families.removals, stored, earliest), written, families.moves)
 
     async def _target(self, context: RequestContext, namespace: str, into: str) -> CollectionHandle | None:
         try:
@@ -178,28 +180,13 @@ class Downsampler:
 
         return await self._executor.reader.run_on(target, series, read, may_grow=may_grow)
 
-    async def _deleted(self, source: CollectionHandle, series: Mapping[bytes, Mapping[str, str]]) -> set[bytes]:
-        """Return those series that the source had with the same tags, and has no more. Their windows have not moved."""
-        gone = set()
-        for uuid in await self._executor.reader.run_on(source, series, PointSource.deleted):
-            found = await self._gateway.entities.read(
-                source.context, source.collection.prefix.text, uuid_from_bytes(uuid)
-            )
-            if found.stored is None:
-                gone.add(uuid)
-        return gone
-
-    async def _remember(self, namespace: str, into: str, edited: Collection[str]) -> None:
-        """Note edited tags in the target's record: the source does not show an edit that was undone."""
+    async def _remember(self, namespace: str, into: str, moves: Collection[bytes]) -> None:
+        """Note moves in the target's record: the source shows only the first and the latest tags of a series."""
         target = self._catalog.collections.get(namespace, {}).get(into)
-        if target is None:
+        if target is None or not moves:
             return
-        names = list(target.record.edited_tags)
-        room = TAG_BYTES_MAX - sum(map(len, names))
-        new = sorted({*edited} - {*names}, key=len)
-        names += [name for name, size in zip(new, accumulate(map(len, new)), strict=True) if size <= room]
-        if len(names) > len(target.record.edited_tags):
-            key, record = collection_key(target), msgspec.structs.replace(target.record, edited_tags=tuple(names))
+        if (extended := with_moves(target.record.window_moves, moves)) != target.record.window_moves:
+            key, record = collection_key(target), msgspec.structs.replace(target.record, window_moves=extended)
             put = Put(key, msgspec.json.encode(record))
             await self._catalog.commit({key: target.revision}, [put], NO_EXTRAS, is_upkeep=True)
 

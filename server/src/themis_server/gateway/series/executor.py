@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequenc
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain
-from typing import Final, TypeVar
+from typing import Any, Final, TypeVar
 
 import numpy as np
 
@@ -79,6 +79,12 @@ class SeriesExecutor:
     async def run(self, context: RequestContext, request: SeriesRequest) -> tuple[list[Series], Provenance]:
         """Return the series that have points; raises `ThemisServerError`."""
         return await self._run(context, request, _evaluate)
+
+    async def run_with_documents(
+        self, context: RequestContext, request: SeriesRequest
+    ) -> tuple[list[Series], dict[bytes, Mapping[str, Any]]]:
+        """Like `run`; also return the documents of the selected series as they were grouped, by their uuids."""
+        return (await self._run(context, request, _evaluate_with_documents))[0]
 
     async def open(self, context: RequestContext, request: SeriesRequest) -> tuple[PointCursor, Provenance]:
         """Like `run`, but raw points are read as their pages are taken. The provenance grows with those reads."""
@@ -153,6 +159,12 @@ async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: Point
     if cursor.has_several_pages:
         cursor.announce(await names.ambiguous(cursor.read_ahead, is_all=bool(query.functions) or cursor.is_read))
     return cursor
+
+
+async def _evaluate_with_documents(
+    request: SeriesRequest, query: WindowQuery, source: PointSource
+) -> tuple[list[Series], dict[bytes, Mapping[str, Any]]]:
+    return await _evaluate(request, query, source), dict(zip(source.uuids, source.tags, strict=True))
 
 
 async def _evaluate(request: SeriesRequest, query: WindowQuery, source: PointSource) -> list[Series]:

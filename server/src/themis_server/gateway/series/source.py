@@ -21,7 +21,6 @@ from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.points import Points, Series
 from themis_server.timeseries.reading import Chunk, PointDecoder, Projection, join_pieces
 from themis_server.timeseries.rows import bucket_of, start_of
-from themis_server.timeseries.times import TIME_MAX
 
 FIRST_PAGE_BYTES: Final = 256 << 10
 _PAGE_BYTES_MAX: Final = 2 << 20
@@ -152,13 +151,6 @@ class PointSource:
             else:
                 newest, stride = found, 4 * stride
         return max(times[0], start_of(first)), min(times[1], start_of(newest + 1))
-
-    async def deleted(self) -> set[bytes]:
-        """Return the uuids of those series that were deleted at some time."""
-        never = bucket_of(TIME_MAX)
-        return {
-            uuid for page in await self._read(self._requests(self.series, never, never)) for uuid, _ in page.deleted
-        }
 
     async def _first_bucket(self, first: int, last: int) -> int | None:
         """Return the first of some buckets in which a shard of the series has stored points, of whatever series."""

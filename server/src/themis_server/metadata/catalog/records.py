@@ -223,8 +223,8 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether a truncate has ever changed its id."""
     pending_fence: PendingFence | None = None
     downsampling: DownsamplingRule | None = None
-    edited_tags: tuple[str, ...] = ()
-    """The tags that have changed in series that were downsampled into it (see `gateway.series.retagging`)."""
+    window_moves: bytes = b""
+    """Where downsampling has written the windows of edited series (see `gateway.series.retagging`)."""
 
     def with_options(self, options: CollectionOptions, now_ms: int) -> CollectionRecord:
         """Return it with other options. Without change_images it has no change log."""
