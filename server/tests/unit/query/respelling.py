@@ -23,7 +23,17 @@ _FIELDS = (
     *(("tags[*]",), ("items[*].sku",), ("half", "rank"), ("third", "_key")),
 )
 INDEXES = [
-    IndexRecord(number, f"i{number}", "persistent", fields, False, 0, where=where, inputs=inputs_of(fields, where))
+    IndexRecord(
+        number,
+        f"i{number}",
+        "persistent",
+        fields,
+        False,
+        0,
+        where=where,
+        inputs=inputs_of(fields, where),
+        is_legacy=False,
+    )
     for number, (fields, where) in enumerate(
         [
             *[(one, "") for one in _FIELDS],

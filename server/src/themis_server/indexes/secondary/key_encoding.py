@@ -80,7 +80,7 @@ def is_exact_scalar(value: Any, is_legacy: bool = False) -> bool:
     if kind is str:
         return len(_string(value)) < BYTES_MAX and not (is_legacy and key_bounds(value) != (value, value))
     if kind is int or kind is float:
-        return not is_legacy and _is_short(value)
+        return not value if is_legacy else _is_short(value)  # nothing is rounded to 0
     return kind is not list and kind is not dict
 
 

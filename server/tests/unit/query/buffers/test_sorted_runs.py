@@ -16,7 +16,8 @@ from themis_server.query.buffers.sorted_runs import SortedRuns
 pytestmark = pytest.mark.medium
 
 _EDGES = [sign * (2**bits + step) for sign in (1, -1) for bits in (53, 54, 63, 64, 200) for step in range(-3, 4)]
-_SCALARS = [*_EDGES, *map(float, _EDGES), 5e-324, -5e-324, "\0", "\ud800", "\ue000", "\U0010ffff", "y" * 20_000]
+_DOUBLES = [float(edge) for edge in _EDGES if abs(edge) < 2**65]  # a larger one is no integer of a document
+_SCALARS = [*_EDGES, *_DOUBLES, 5e-324, -5e-324, "\0", "\ud800", "\ue000", "\U0010ffff", "y" * 20_000]
 
 
 def random_value(random, depth=0):
