@@ -473,8 +473,8 @@
   about: A prepare that arrives again after the commit is applied a second time.
   changes:
     - function: themis_server.statemachine.transactions:Participant.resolve
-      old: intent.version in command.committed
-      new: command.committed
+      old: elif intent.version in command.committed
+      new: elif command.committed
   caught_by: [a transaction is applied once]
   needs: [late_commands]
 

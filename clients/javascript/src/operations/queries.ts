@@ -45,8 +45,7 @@ export interface PageOptions extends QueryOptions {
 
 /** Options of `runScript`. */
 export interface ScriptOptions
-  extends Omit<GeneratedQueryOptions, "atomic" | "batchSize" | "inBatches">,
-    NamespaceOption {}
+  extends Omit<GeneratedQueryOptions, "atomic" | "batchSize" | "inBatches">, NamespaceOption {}
 
 /** Bind parameters. `@name` is bound by the key `name`, and the collection parameter `@@name` by `@name`. */
 export type QueryParams = Readonly<Record<string, unknown>>;

@@ -34,6 +34,7 @@ def _rows(cluster: Cluster, node: NodeState, query: str) -> list[Any] | None:
 def parts(cluster: Cluster) -> None:
     with ThemisClient([cluster.nodes[0].endpoint], timeout=120) as db:
         db.collection("owners").put("ann", {})
+        db.create_collection("parts", "document")
         db.set_schema("parts", {}, foreign_keys=[ForeignKeyDefinition(fields=["owner"], references="owners")])
         db.create_index("parts", ["serial"], unique=True)
     assert _rows(cluster, cluster.nodes[0], LOAD) == []
