@@ -19,6 +19,7 @@ from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import Release, Renew
+from themis_server.shard.snapshots.intents import LARGE_TRANSACTION
 from themis_server.shard.snapshots.views import VIEW_IDLE_S
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_key
@@ -47,7 +48,7 @@ class Snapshots:
     """Opens snapshots of all shards. Event loop only."""
 
     def __init__(self, router: Router, shards: Shards, *, timeout_s: float) -> None:
-        """A request waits at most `timeout_s` for its snapshot."""
+        """A request waits at most `timeout_s` for its snapshot, unless a large transaction is being applied."""
         self._router = router
         self._shards = shards
         self._timeout_s = timeout_s
@@ -108,6 +109,8 @@ class Snapshots:
             self._spawn(self._serve_waiting(), "snapshot-rounds")
         try:
             await asyncio.wait([waiter], timeout=self._timeout_s)
+            while not waiter.done() and self._obstacle == LARGE_TRANSACTION:
+                await asyncio.wait([waiter], timeout=self._timeout_s)
         except asyncio.CancelledError:
             if not waiter.cancel() and waiter.exception() is None:
                 waiter.result().release()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from typing import Final
 
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.snapshot_wire import OpenIntent
@@ -11,6 +12,8 @@ from themis_server.statemachine.command import Resolve, encode_command, encode_e
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.intents import is_committed, load_intent, load_intents
 from themis_server.storage.engine import Overlay, Reader
+
+LARGE_TRANSACTION: Final = "a large transaction is being applied"
 
 
 def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
@@ -41,7 +44,7 @@ def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, 
 
 def large_transaction_under_way() -> Rejected:
     """Return the error that repeats a round. Unlike others, a large intent cannot be resolved in memory."""
-    return Rejected(Reason.BUSY, "a large transaction is being applied")
+    return Rejected(Reason.BUSY, LARGE_TRANSACTION)
 
 
 def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:

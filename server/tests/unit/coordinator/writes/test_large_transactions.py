@@ -278,6 +278,25 @@ async def test_recovery_discards_or_applies_all_that_a_dead_coordinator_has_stag
         assert {job.get("hits") for job in (await db.rows("jobs")).values()} == {1 if dies_before == "apply" else None}
 
 
+async def test_a_snapshot_outwaits_its_timeout_for_a_transaction_that_is_being_applied(monkeypatch):
+    async with database() as db:
+        may_apply, end, snapshots = asyncio.Event(), LargeTransaction._end, db.node.gateway.snapshots
+
+        async def end_late(self):
+            await may_apply.wait()
+            await end(self)
+
+        monkeypatch.setattr(LargeTransaction, "_end", end_late)
+        monkeypatch.setattr(snapshots, "_timeout_s", 0.3)
+        query = asyncio.create_task(db.query("FOR n IN 1..20 INSERT {n} INTO done", **LARGE))
+        while not any(one.is_sealed for shard in shards(db.node) for one in shard.view.intents):
+            await asyncio.sleep(0.01)
+        asyncio.get_running_loop().call_later(0.7, may_apply.set)
+        async with snapshots.open() as snapshot:
+            assert await snapshot.count((await db.collection("done")).id) == 20
+        await query
+
+
 async def test_the_horizon_waits_for_a_large_transaction():
     async with database() as db:
         expire = db.node.gateway.transaction_recovery.expire_once
