@@ -62,11 +62,12 @@ class ExactFloat(float):
 
 def _comparison(holds: Callable[[Any, Any], bool]) -> Callable[[Any, Any], bool]:
     def compare(self: LongDecimal, other: Any) -> bool:
-        if isinstance(other, float):
-            if (one := _double(self)) != (two := _double(other)):
-                return holds(one, two)
-            return holds(Decimal(self.text), decimal_of(other))
-        return holds(Decimal(self.text), other) if isinstance(other, int) else NotImplemented
+        if not isinstance(other, int | float):
+            return NotImplemented  # type: ignore[no-any-return]
+        is_double = isinstance(other, float) or abs(other) < _ALL_INTEGERS_BELOW
+        if is_double and (one := _double(self)) != (two := float(other)):
+            return holds(one, two)
+        return holds(Decimal(self.text), decimal_of(other))
 
     return compare
 
