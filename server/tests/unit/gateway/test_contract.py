@@ -105,11 +105,16 @@ async def get_local(node):
     return DECLINED if stored is None else generation(stored)
 
 
-async def batch_get(node):
-    ((_, stored, error),), _ = await node.batches.read(BACKGROUND, [urn(1)])
+async def batch_get(node, times=1):
+    ((_, stored, error), *_), _ = await node.batches.read(BACKGROUND, [urn(1)] * times)
     if error is not None:
         raise error
     return generation(stored)
+
+
+async def long_batch_get(node):
+    """Followers serve it too."""
+    return await batch_get(node, 8)
 
 
 async def snapshot_get(node):
@@ -299,6 +304,7 @@ LOCAL_READS = [get_local, query_fetch_local, query_read_local, query_snapshot, u
 READS = [
     get,
     batch_get,
+    long_batch_get,
     snapshot_get,
     count,
     list_entities,

@@ -6,7 +6,6 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
-from contextlib import suppress
 from typing import Final
 
 import msgspec
@@ -27,8 +26,7 @@ from themis_server.gateway.transactions.foreign_keys.write_order import prerequi
 from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
-from themis_server.shard.errors import Rejected
-from themis_server.shard.replica import Replica, owned_rows
+from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.statemachine.command import SUCCEEDED, Write, WriteOp
 from themis_server.storage.engine import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
@@ -36,6 +34,8 @@ from themis_server.storage.pages import values_within
 from themis_server.storage.placement import placement_key, placement_text
 
 _UUID_CHARACTERS: Final = 36
+_FOLLOWER_READS_MIN: Final = 8
+"""From so many keys on, one barrier for all local replicas costs less than a request to each leader."""
 
 
 class WriteItem(msgspec.Struct, frozen=True):
@@ -117,7 +117,9 @@ class Batches:
         results: list[ReadResult | None] = [None] * len(urns)
         provenance = Provenance(self._me)
         consistency, handles = context.consistency, _Handles()
-        replicas = {} if consistency.level == Level.SNAPSHOT else self._local_replicas(is_strong(consistency))
+        replicas = (
+            {} if consistency.level == Level.SNAPSHOT else self._local_replicas(is_strong(consistency), len(urns))
+        )
         local = _LocalReads(replicas, self._response_bytes_max)
         remote: dict[str, _RemoteReads] = {}
         unknown: list[int] = []
@@ -152,7 +154,7 @@ class Batches:
         remote: dict[str, _RemoteReads],
         unknown: list[int],
     ) -> None:
-        """Separate the reads that local leaders serve, at any level, from the others."""
+        """Separate the reads that local replicas serve from the others."""
         shard_of = self._shards.routing.shard_map_for(context.consistency).shard_of
         collections: dict[str, int | None] = {}
         for position in range(start, min(start + SLICE, len(urns))):
@@ -192,11 +194,11 @@ class Batches:
     ) -> None:
         """Read locally after one wait for all read barriers; reads whose barrier fails become remote."""
         used = {shard_id: local.replicas[shard_id] for shard_id in set(local.shard_ids)}
-        proofs = {}
+        need, proofs = ReadRequirement(collections=local.collections.values()), {}
         for shard_id, replica in used.items():
             if not replica.has_lease:
-                with suppress(Rejected):  # deposed since the items were routed
-                    proofs[shard_id] = replica.begin_barrier(ReadRequirement(collections=local.collections.values()))
+                wait_s = None if replica.view.is_leader else BARRIER_WAIT_S  # after that, its leader is asked
+                proofs[shard_id] = replica.begin_barrier(need, must_lead=False, timeout_s=wait_s)
         if proofs:
             await wait_for_barriers(list(proofs.values()), None)
         proven = {shard_id for shard_id, proof in proofs.items() if not proof.cancelled() and not proof.exception()}
@@ -248,8 +250,10 @@ class Batches:
                 prefix, uuid = urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:]
                 _add_remote(remote, shard_id, position, urn, local.collections[prefix], uuid)
 
-    def _local_replicas(self, strong: bool) -> dict[str, Replica]:
-        """Return the local replicas to try: lease holders and, for a strong read, all leaders."""
+    def _local_replicas(self, strong: bool, count: int) -> dict[str, Replica]:
+        """Return the local replicas to try: lease holders and, for a strong read, leaders or even all."""
+        if strong and count >= _FOLLOWER_READS_MIN:
+            return dict(self._shards.routing.replicas.by_shard)
         now_s = self._now_s()
         return {
             shard_id: replica

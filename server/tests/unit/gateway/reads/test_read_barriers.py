@@ -77,9 +77,9 @@ async def test_a_batch_asks_again_for_the_shard_whose_proof_failed_and_for_no_ot
     prove = Replica.begin_barrier
     begun: list[str] = []
 
-    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[None]:
+    def begin_barrier(replica: Replica, need: ReadRequirement, **options) -> asyncio.Future[None]:
         begun.append(replica.shard_id)
-        proof = prove(replica, need)
+        proof = prove(replica, need, **options)
         if len(begun) == 1:
             proof.set_exception(Rejected(Reason.NOT_LEADER, "no majority at the moment", 0, retry_after_s=1))
         return proof

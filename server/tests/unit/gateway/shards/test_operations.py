@@ -12,9 +12,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, ReadRequirement
-from themis_server.shard.errors import Reason, Rejected
-from themis_server.shard.replica import Replica
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -177,7 +175,8 @@ async def test_a_write_with_a_key_whose_answer_is_lost_is_sent_again_and_made_on
 # Batches and listings
 
 
-async def test_a_batch_is_split_over_nodes_with_one_request_to_each(cluster: InProcessCluster) -> None:
+async def test_a_batch_is_split_over_nodes_with_one_request_to_each(cluster: InProcessCluster, monkeypatch) -> None:
+    monkeypatch.setattr("themis_server.gateway.entities.batch._FOLLOWER_READS_MIN", len(NUMBERS) + 1)
     nodes = list(cluster.nodes.values())
     for group in range(1, 5):
         await cluster.move(group, nodes[1 + group % 2])
@@ -203,24 +202,17 @@ async def test_a_batch_is_split_over_nodes_with_one_request_to_each(cluster: InP
     assert set(sources.session) == set(seen.session) == set(origin.topology.groups)
 
 
-async def test_a_batch_asks_others_for_what_was_led_here_when_it_began(
-    cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    origin = await leads_all(cluster)
-    prove = Replica.begin_barrier
-    deposed: list[str] = []
+async def test_a_long_batch_is_read_from_local_followers(cluster: InProcessCluster) -> None:
+    origin, leader, _ = cluster.nodes.values()
+    for group in range(1, 5):
+        await cluster.move(group, leader)
+    await leader.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(urn(number), b"{}") for number in NUMBERS], None)
 
-    def begin_barrier(replica: Replica, need: ReadRequirement) -> asyncio.Future[None]:
-        if not deposed:
-            deposed.append(replica.shard_id)
-            raise Rejected(Reason.NOT_LEADER, "another one leads since a moment ago", 0, retry_after_s=1)
-        return prove(replica, need)
-
-    monkeypatch.setattr(Replica, "begin_barrier", begin_barrier)
     read, _ = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
+    again, seen = await origin.batches.read(BACKGROUND, [urn(number) for number in NUMBERS])
 
-    assert deposed
-    assert all(error is None for _, _, error in read)
+    assert [error for _, _, error in (*read, *again)] == [None] * 2 * len(NUMBERS)
+    assert (seen.nodes, seen.role) == ({origin.me.node_id}, "follower")
 
 
 async def test_a_batch_says_of_each_item_what_became_of_it() -> None:
