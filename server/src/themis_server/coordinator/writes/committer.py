@@ -7,6 +7,7 @@ import secrets
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
+from itertools import groupby
 from operator import attrgetter
 from typing import Final
 
@@ -354,7 +355,11 @@ class Committer:
         for number in sorted(set(map(_collection_of, request.writes)), reverse=True):
             action = Action.WRITE if number in written else Action.READ
             handles[number] = await self.resolve(request.collections[number], action)
-        return [Item.bound(handles[write.collection], write) for write in request.writes]
+        return [
+            item
+            for number, writes in groupby(request.writes, _collection_of)
+            for item in Item.all_bound(handles[number], writes)
+        ]
 
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
@@ -431,7 +436,7 @@ class Committer:
         if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
             raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
         if request.reads is not None:
-            return await self._write_validated([Item.bound(handle, one) for one in writes], request, provenance)
+            return await self._write_validated(Item.all_bound(handle, writes), request, provenance)
         self.contender.release()
         updates = frozenset([handle.collection.id.to_bytes(4) + writes[at].uuid for at in request.updates])
         options = WriteOptions(key or self._part_key(), atomic=request.atomicity is Atomicity.SHARD, updates=updates)

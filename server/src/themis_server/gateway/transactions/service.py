@@ -424,7 +424,7 @@ class TransactionService:
         self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Apply the mutations of `WritePath.write` to a collection with constraints."""
-        return await self.write_items([Item.bound(handle, mutation) for mutation in mutations], options, provenance)
+        return await self.write_items(Item.all_bound(handle, mutations), options, provenance)
 
     async def write_items(
         self, items: Sequence[Item], options: WriteOptions, provenance: Provenance

@@ -31,7 +31,7 @@ from themis_server.gateway.transactions.coordinator import Coordinator, Reply
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
-from themis_server.gateway.writes.path import bound_to
+from themis_server.gateway.writes.path import all_bound_to, bound_to
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.buffers.compact import ABSENT, KeyTable
 from themis_server.shard.consistency.read_guard import STRONG
@@ -93,6 +93,12 @@ class Item(msgspec.Struct, frozen=True, gc=False):
         """Return an item with a write that was made before its collection was resolved."""
         write = bound_to(handle.collection, write)
         return Item(handle, write, write.collection.to_bytes(4) + write.uuid)
+
+    @staticmethod
+    def all_bound(handle: CollectionHandle, writes: Iterable[Write]) -> list[Item]:
+        """Return `bound` for each write, without a call for each."""
+        prefix = handle.collection.id.to_bytes(4)
+        return [Item(handle, write, prefix + write.uuid) for write in all_bound_to(handle.collection, writes)]
 
     @property
     def placement(self) -> PlacementKey:

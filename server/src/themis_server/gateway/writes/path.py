@@ -56,7 +56,8 @@ def bound_to(collection: Collection, write: Write) -> Write:
     return msgspec.structs.replace(write, collection=collection.id, emit_event=change_feed)
 
 
-def _all_bound_to(collection: Collection, writes: Iterable[Write]) -> list[Write]:
+def all_bound_to(collection: Collection, writes: Iterable[Write]) -> list[Write]:
+    """Return `bound_to` for each write."""
     number, change_feed = collection.id, collection.record.options.change_feed
     return [
         write
@@ -262,7 +263,7 @@ class WritePath:
         if records_all and self.constrained.covers(collection):
             checks = [Write(WriteOp.CHECK, collection.id, mutations[at].uuid, b"") for at in positions]
             return WriteColumns(positions, checks, checks)
-        bound = _all_bound_to(collection, map(mutations.__getitem__, positions))
+        bound = all_bound_to(collection, map(mutations.__getitem__, positions))
         if collection.schema is None or not any([write.op == WriteOp.PUT for write in bound]):
             return WriteColumns(positions, bound, bound)
         requested, writes = dict(zip(positions, bound, strict=True)), {}
