@@ -22,13 +22,14 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter, ChangeTest
+from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter
 from themis_server.gateway.feed.position import SUFFIX
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.reads.read_session import query_collection
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.query.filters.conditions import leaves
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
 from themis_server.storage import exact_json
@@ -193,14 +194,14 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
         detail = f"{min(unknown)[:64]!r} is not a type of change; the types are {', '.join(TYPES)}"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
     matching = array_matching_of(query.get("array_matching"))
-    condition, is_slow = _condition(str(query["filter"]).encode(), matching) if "filter" in query else (None, False)
-    if condition is None and types == {"leave"}:
+    wanted = _filter_of(str(query["filter"]).encode(), matching) if "filter" in query else ChangeFilter()
+    if wanted.condition is None and types == {"leave"}:
         detail = "changes of type leave occur only with a filter; give one, or choose other types"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
-    return ChangeFilter(types, normalized(str(query.get("key_prefix", ""))), condition, is_slow)
+    return wanted._replace(types=types, key_prefix=normalized(str(query.get("key_prefix", ""))))
 
 
-def _condition(text: bytes, matching: ArrayMatching) -> tuple[ChangeTest | None, bool]:
+def _filter_of(text: bytes, matching: ArrayMatching) -> ChangeFilter:
     try:
         where = decode_body(_filter_decoder, text, strict=True)
         check_integers(text)
@@ -214,4 +215,8 @@ def _condition(text: bytes, matching: ArrayMatching) -> tuple[ChangeTest | None,
     def matches(collection: Collection, key: str, document: bytes) -> bool:
         return predicate(query_collection(collection))({**exact_json.decode_value(document), "_key": key})
 
-    return matches if conditions else None, compares_containers(conditions)
+    return ChangeFilter(
+        condition=matches if conditions else None,
+        is_slow=compares_containers(conditions),
+        comparisons=len(list(leaves(conditions))),
+    )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import time
 from collections.abc import Callable
 from typing import Final, Literal, NamedTuple
 
@@ -22,6 +23,8 @@ BATCH_BYTES_MAX: Final = 1 << 20
 """A batch ends with the change that takes it to this size."""
 WORK_S: Final = 0.25
 """A read that finds little to return goes on for this long, and then reports how far it got."""
+_INLINE_BYTES_MAX: Final = 32 << 10
+"""The size of a document times the comparisons of a filter, up to which the event loop tests it."""
 
 
 class Change(NamedTuple):
@@ -53,17 +56,39 @@ class ChangeFilter(NamedTuple):
     condition: ChangeTest | None = None
     is_slow: bool = False
     """Whether the test may take too long for the event loop."""
+    comparisons: int = 1
+    """Each may look at every element of an array."""
 
-    async def matches(self, collection: Collection, key: str, document: bytes, pacer: Pacer) -> bool:
+
+class FilterRun:
+    """Applies a filter to the documents of one batch."""
+
+    def __init__(self, wanted: ChangeFilter) -> None:
+        self._wanted = wanted
+        self._pacer = Pacer()
+        self._spent_s = 0.0
+
+    @property
+    def is_spent(self) -> bool:
+        """Whether it has worked for so long that the batch must end."""
+        return self._spent_s >= WORK_S
+
+    async def matches(self, collection: Collection, key: str, document: bytes) -> bool:
         """Whether a document meets the condition."""
-        condition = self.condition
-        if condition is None:
+        wanted = self._wanted
+        if (condition := wanted.condition) is None:
             return True
-        if pacer.is_due(document):
+        if self._pacer.is_due(document):
             await asyncio.sleep(0)
-        if self.is_slow:
-            return await asyncio.to_thread(condition, collection, key, document)
+        if wanted.is_slow or len(document) * wanted.comparisons > _INLINE_BYTES_MAX:
+            return await asyncio.to_thread(self._timed, condition, collection, key, document)
         return condition(collection, key, document)
+
+    def _timed(self, condition: ChangeTest, collection: Collection, key: str, document: bytes) -> bool:
+        began_s = time.thread_time()
+        is_met = condition(collection, key, document)
+        self._spent_s += time.thread_time() - began_s
+        return is_met
 
 
 class Batch(NamedTuple):
@@ -93,7 +118,7 @@ class BatchBuilder:
         """Later writes are delivered from the collection's change log."""
         self._wanted = wanted
         self._size = 0
-        self._pacer = Pacer()
+        self._filter = FilterRun(wanted)
         self._has_suffixes = suffixes and len(self.cursors) > positions.SHORT_SHARDS_MAX
         self._advanced: dict[int, FeedCursor] = {}
         """The cursors that have changed since the last change."""
@@ -102,8 +127,8 @@ class BatchBuilder:
 
     @property
     def is_full(self) -> bool:
-        """Whether the batch has reached its number of changes or its size."""
-        return not self.room or self._size >= BATCH_BYTES_MAX
+        """Whether the batch has reached its number of changes, its size or its time."""
+        return not self.room or self._size >= BATCH_BYTES_MAX or self._filter.is_spent
 
     def position(self) -> str:
         """Return the current position."""
@@ -143,7 +168,7 @@ class BatchBuilder:
         document, version = None, item.version
         if item.stored is not None:
             kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if not await wanted.matches(self.collection, key, document, self._pacer):
+            if not await self._filter.matches(self.collection, key, document):
                 if item.is_new:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched

@@ -16,12 +16,11 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.admission.fair_share import Tenant
 from themis_server.clock import Clock
 from themis_server.gateway.feed import position as positions
-from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, Change, ChangeFilter, ChangeType
+from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, Change, ChangeFilter, ChangeType, FilterRun
 from themis_server.gateway.feed.change_logs import ChangeLogs, LogPage, Revision, logs_of
 from themis_server.gateway.feed.listing import ListingEntry, SnapshotLister
 from themis_server.gateway.feed.position import LogCursor, Position
 from themis_server.gateway.feed.watcher import WriteWatcher
-from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
@@ -48,11 +47,15 @@ class _ImageBatch:
         self._wanted = wanted
         self._limit = limit
         self._size = 0
-        self._pacer = Pacer()
+        self._filter = FilterRun(wanted)
 
     @property
     def is_full(self) -> bool:
         return len(self.changes) == self._limit or self._size >= BATCH_BYTES_MAX
+
+    @property
+    def must_end(self) -> bool:
+        return self.is_full or self._filter.is_spent
 
     def position(self) -> str:
         return positions.encode(replace(self._first, log=self.cursor))
@@ -69,7 +72,7 @@ class _ImageBatch:
         for revision in page.revisions:
             if sequence_of(revision.offset) != self.open_sequence:
                 self._end_transaction()
-            if (self.is_full and not self.open_sequence) or not await self._add_revision(revision):
+            if (self.must_end and not self.open_sequence) or not await self._add_revision(revision):
                 return False
         if not page.more:
             self._end_transaction()
@@ -106,9 +109,9 @@ class _ImageBatch:
         if not key.startswith(wanted.key_prefix):
             return None
         kind: ChangeType | None = None
-        if after is not None and await wanted.matches(collection, key, after, self._pacer):
+        if after is not None and await self._filter.matches(collection, key, after):
             kind = "put"
-        elif before is not None and (may_have_older or await wanted.matches(collection, key, before, self._pacer)):
+        elif before is not None and (may_have_older or await self._filter.matches(collection, key, before)):
             kind = "delete" if after is None else "leave"
         return kind if kind in wanted.types else None
 
@@ -166,7 +169,7 @@ class ImageReader:
                     waited_s += self._now_s() - idle_s
                     if not is_woken:
                         return Batch(batch.changes, batch.position(), True, waited_s)
-            if not batch.open_sequence and (batch.is_full or self._now_s() - began_s - waited_s >= WORK_S):
+            if not batch.open_sequence and (batch.must_end or self._now_s() - began_s - waited_s >= WORK_S):
                 break
             await asyncio.sleep(0)
         return Batch(batch.changes, batch.position(), False, waited_s)
@@ -180,7 +183,7 @@ class ImageReader:
             handle, batch.collections, cursor.offset, cursor.listed_to, batch.page_size
         )
         for entity in listed:
-            if batch.is_full:
+            if batch.must_end:
                 return
             await batch.add_listed(handle.collection, entity)
         batch.cursor = replace(cursor, unlisted=cursor.unlisted[end is None :], listed_to=end or b"")

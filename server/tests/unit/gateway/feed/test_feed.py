@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import random
+import threading
 from contextlib import suppress
 
 import orjson
@@ -235,6 +236,32 @@ async def test_filters_select_changes_and_report_documents_that_leave():
         assert sorted((await drain(node, since, wanted))[0]) == [("delete", "a2"), ("leave", "a1"), ("put", "a3")]
         deletes = ChangeFilter(frozenset({"delete"}))
         assert sorted((await drain(node, since, deletes))[0]) == [("delete", "a2"), ("delete", "b1")]
+
+
+@pytest.mark.parametrize("has_images", [False, True])
+async def test_a_costly_filter_runs_beside_the_event_loop_and_ends_its_batch(monkeypatch, has_images):
+    monkeypatch.setattr("themis_server.gateway.feed.batch.WORK_S", 1e-9)
+    threads = []
+
+    def is_even(_collection, key, _document):
+        threads.append(threading.current_thread())
+        return int(key) % 2 == 0
+
+    async with InProcess() as node:
+        await put(node, "1")
+        if has_images:
+            old = node.catalog.collection("app", "users")
+            await node.catalog.alter_collection("app", "users", CollectionOptions(change_images=True), 0)
+            await node.changes.finish_drops()
+            await node.gateway.change_logs.activate(old.id)
+        since, wanted = await now(node), ChangeFilter(condition=is_even, comparisons=256)
+        for number in range(2, 7):
+            await put(node, str(number), {"tags": [0] * 100})
+        batch = await read(node, since, wanted)
+        assert (len(threads), batch.caught_up) == (1, False)
+        for position in since, "start":
+            assert sorted((await drain(node, position, wanted))[0]) == [("put", "2"), ("put", "4"), ("put", "6")]
+        assert threading.current_thread() not in threads[:6]
 
 
 async def test_a_batch_ends_at_its_size(monkeypatch):
