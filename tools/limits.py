@@ -126,7 +126,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("concurrent large cascades from a collection", "gateway.transactions.cascades.manager:CASCADES_MAX"),
         Limit("cascade levels in a transaction", "gateway.transactions.foreign_keys.violations:CASCADE_DEPTH_MAX"),
         Limit("operations of an index expression", "query.indexing.expressions:OPERATIONS_MAX"),
-        Limit("checks of a schema", "api.handlers.schemas:CHECKS_MAX"),
+        Limit("checks of a schema", "metadata.catalog.schemas:CHECKS_MAX"),
         Limit("one check", "query.check_constraints:TEXT_MAX", "characters"),
         Limit(
             "patterns with lookarounds or backreferences, on one document",

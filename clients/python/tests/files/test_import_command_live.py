@@ -142,6 +142,8 @@ def test_columns_may_be_named_in_another_letter_case(run: Run, db: ThemisClient)
     assert db.query("FOR e IN e RETURN e._to") == ["t/A1"]
     two = run("import", "-", "-c", "t", "--key", "sku", stdin="SKU,Sku\nA1,B1\n", status=1)
     assert "There is no column sku. Available: SKU, Sku" in two.stderr
+    twice = run("import", "-", "-c", "t", "--key", "sku", "--key", "SKU", stdin="SKU\nA1\n", status=1)
+    assert "The key has the column SKU twice" in twice.stderr
 
 
 def test_edges_lead_to_documents(run: Run, db: ThemisClient) -> None:

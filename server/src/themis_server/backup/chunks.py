@@ -14,19 +14,22 @@ T = TypeVar("T")
 
 CONTENT_BYTES_MAX: Final = 128 << 20
 """Uncompressed. It leaves room for the largest document that a node can be configured to accept."""
+_ITEMS_MAX: Final = 1 << 19
+"""Several times what a backup puts into a chunk. Parsed, an item takes far more memory than its bytes."""
 _SIZE_BYTES: Final = 4
 _LEVEL: Final = 1
 
 Uuid: TypeAlias = Annotated[bytes, Meta(min_length=16, max_length=16)]
+_Items: TypeAlias = Annotated[list[T], Meta(max_length=_ITEMS_MAX)]
 
 
 class Chunk(msgspec.Struct, array_like=True):
     """Changes to one collection, applied in the order of the fields."""
 
-    deleted: list[Uuid] = []
-    entities: list[tuple[Uuid, str, bytes]] = []
+    deleted: _Items[Uuid] = []
+    entities: _Items[tuple[Uuid, str, bytes]] = []
     """The uuid, name and document of each."""
-    points: list[tuple[int, Uuid, bytes]] = []
+    points: _Items[tuple[int, Uuid, bytes]] = []
     """The bucket, and a series with a `timeseries.blocks` block or a zero uuid with a `timeseries.rows` row."""
 
 

@@ -19,9 +19,11 @@ from themis_server.backup.manifest import BackupId, File, Manifest
 from themis_server.backup.repository import Repository
 from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
-from themis_server.indexes.secondary.entries import InvalidField, parse_path
+from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_path
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.metadata.catalog.records import FULLTEXT, VECTOR
+from themis_server.metadata.catalog.schemas import CHECKS_MAX
+from themis_server.metadata.ddl.indexes import INDEXES_MAX
 from themis_server.metadata.topology import releases
 from themis_server.query.indexing.expressions import inputs_of
 from themis_server.shard.background.ttl import TTL
@@ -169,6 +171,7 @@ def check_definitions(plan: Plan) -> None:
         if graph.record.integrity and any([len(edges.indexes) != len(EDGE_ENDPOINTS) for edges in graph.record.edges]):
             raise BackupError(f"the graph {graph.name} has integrity, but no indexes on the ends of its edges")
     for one in definitions.collections:
+        _check_counts(one)
         try:
             parse_prefix(UrnPrefix(one.record.model, one.namespace, one.name).text)
             for index in one.indexes.indexes:
@@ -184,3 +187,19 @@ def check_definitions(plan: Plan) -> None:
                     parse_path(field)
         except (InvalidUrn, InvalidField) as error:
             raise BackupError(f"the definition of {one.label} is invalid: {error}") from None
+
+
+def _check_counts(definition: CollectionDefinition) -> None:
+    """Refuse more than any release has let a collection have."""
+    indexes, schema = definition.indexes.indexes, definition.schema
+    counts = [("indexes", len(indexes), 2 * (INDEXES_MAX + 1))]  # each, and the implicit one, may have a successor
+    counts += [
+        ("fields in an index", max(len(one.fields), len(one.stored)), FIELDS_MAX)
+        for one in indexes
+        if not one.is_implicit
+    ]
+    if schema is not None:
+        counts += [("checks", len(schema.checks), CHECKS_MAX), ("generators", len(schema.generated), CHECKS_MAX)]
+    for what, count, most in counts:
+        if count > most:
+            raise BackupError(f"{definition.label} has {count:,} {what} (limit {most}); restore another backup")

@@ -42,7 +42,12 @@ class KeyColumns(NamedTuple):
     def resolve(cls, rows: RowReader, key: Iterable[str], edge: Iterable[str]) -> KeyColumns:
         """Match the user's column names to those of the file. Raises FileError."""
         columns = [member.name for member in rows.columns]
-        return cls([find_column(name, columns) for name in key], [_resolve_endpoint(name, columns) for name in edge])
+        found: list[str] = []
+        for name in key:
+            if (column := find_column(name, columns)) in found:
+                raise FileError(f"The key has the column {column} twice. Name it once.")
+            found.append(column)
+        return cls(found, [_resolve_endpoint(name, columns) for name in edge])
 
     def batches(self, rows: RowReader, source: InputFile, destination: Destination | None = None) -> Iterator[Batch]:
         """Read a file once, and yield its documents with their keys. A preview has no destination."""

@@ -21,13 +21,13 @@ from themis_server.api.foreign_keys import FOREIGN_KEYS_MAX
 from themis_server.api.handlers.graph import graph_record
 from themis_server.api.handlers.index_definition import global_index_name
 from themis_server.api.handlers.indexes import IndexHandlers
-from themis_server.api.handlers.schemas import CHECKS_MAX, SchemaHandlers, with_kept_constraints
+from themis_server.api.handlers.schemas import SchemaHandlers, with_kept_constraints
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.catalog.schema_changes import ConstraintKind
-from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.catalog.schemas import CHECKS_MAX, SchemaRecord
 from themis_server.schema_changes.request import (
     Omissions,
     Request,

@@ -26,7 +26,7 @@ from themis_server.gateway.resolution.resolver import Action, CollectionHandle, 
 from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
 from themis_server.metadata.catalog import schema_calls, schemas
-from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
+from themis_server.metadata.catalog.schemas import CHECKS_MAX, Schema, SchemaRecord
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
@@ -42,7 +42,6 @@ _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
 _UNGATED_TYPES: Final = frozenset({*TEMPORAL, "interval", "char"})
-CHECKS_MAX: Final = 64
 _KEY_FIELDS_MAX: Final = 16
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",

@@ -53,6 +53,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
+CHECKS_MAX: Final = 64
 _RENAMES_MAX: Final = 64
 _COMPILE_US_MAX: Final = 150_000
 
