@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from io import BytesIO
 from typing import Any, Final
 
 import numpy as np
@@ -19,7 +20,8 @@ _INFINITIES: Final = {np.inf: "Infinity", -np.inf: "-Infinity"}
 
 def as_json(results: Sequence[Series], unit: Unit) -> bytes:
     """Return series as JSON: `PointsFound` of the specification."""
-    series: list[orjson.Fragment] = []
+    body, separator = BytesIO(), b""
+    body.write(b'{"series":[')
     before, times = None, dict[str, orjson.Fragment]()
     for item in results:
         if (raw := item.points.times.tobytes()) != before:  # consecutive series usually share their timestamps
@@ -30,8 +32,10 @@ def as_json(results: Sequence[Series], unit: Unit) -> bytes:
         for name in infinite:
             values[name] = [_INFINITIES.get(value, value) for value in np.asarray(values[name], object).tolist()]
         members = {"tags": item.tags, **times, "values": values, **({"infinite_fields": infinite} if infinite else {})}
-        series.append(orjson.Fragment(memoryview(orjson.dumps(members, option=_NUMPY)).tobytes()))  # without its slack
-    return orjson.dumps({"series": series})
+        body.writelines((separator, orjson.dumps(members, option=_NUMPY)))
+        separator = b","
+    body.write(b"]}")
+    return body.getvalue()
 
 
 def _times(times: NDArray[np.int64], unit: Unit) -> dict[str, orjson.Fragment]:
