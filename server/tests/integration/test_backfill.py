@@ -187,7 +187,7 @@ def test_a_generated_primary_key_is_announced_once_every_document_has_it(db: The
             return False
         assert not (key and list(db.query("FOR u IN users FILTER u.id == null LIMIT 1 RETURN u")))
         added.append(users.insert({}))
-        users.put_many([{}, {}])
+        users.put_many([{}, {"id": str(uuid4()) if generator == "uuid" else -len(added)}])
         return bool(key)
 
     wait_for(announces_key, "the primary key", timeout_s=240)
