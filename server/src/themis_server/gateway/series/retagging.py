@@ -88,7 +88,7 @@ class Families:
         hashed = sha256(source.collection.name.encode()).digest()[:_ID_BYTES]
         edited = await asyncio.to_thread(self._trace_unedited, selected, hashed, target_moves)
         if self._by is None:
-            await asyncio.to_thread(lambda: [self._link(_id(uuid), selected[uuid]) for uuid in edited])
+            await asyncio.to_thread(self._trace_own, edited, selected)
         elif edited:
             async for page in self._scan(source):
                 found = (one for one in page if one.uuid in edited)
@@ -116,6 +116,10 @@ class Families:
             elif family and family in moved:  # its edit may have been undone
                 self._link(family, document)
         return edited
+
+    def _trace_own(self, edited: Iterable[bytes], selected: Documents) -> None:
+        for uuid in edited:  # ungrouped, the series of the original tags has the same uuid in the target
+            self._link(_id(uuid), selected[uuid])
 
     def _trace_origins(self, edited: Iterable[_StoredSeries], selected: Documents, hashed: bytes) -> None:
         for series in edited:
