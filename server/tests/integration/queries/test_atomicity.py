@@ -48,6 +48,15 @@ def test_a_query_that_fails_times_out_or_is_stopped_writes_nothing(shop: Asking)
     assert shop.rows("RETURN [LENGTH(intact), 'never' IN COLLECTIONS()[*].name]") == [[1, False]]
 
 
+def test_large_documents_need_not_fit_in_the_memory_of_their_statement(shop: Asking) -> None:
+    options = {"memory_limit": 64 << 20}
+
+    shop.ask("FOR n IN 1..160 INSERT {text: REPEAT('x', 400000)} INTO scrolls", options=options)
+    shop.ask("FOR s IN scrolls UPDATE s WITH {is_read: true} IN scrolls", options=options)
+
+    assert shop.rows("FOR s IN scrolls FILTER s.is_read COLLECT WITH COUNT INTO n RETURN n") == [160]
+
+
 def test_beyond_a_small_transaction_a_query_is_atomic_unless_it_asks_for_batches(shop: Asking) -> None:
     with_unique_email(shop, "large")
     insert = "FOR n IN 1..20 INSERT {email: n < 20 ? n : 'ada', text: REPEAT('x', 500000)} INTO large"

@@ -46,6 +46,9 @@ _Numbered = tuple[int, Row]
 _decode_shallow: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _MISSING: Final = object()
 
+_FIRST_BATCH: Final = 16
+_BATCH_BYTES: Final = 8 << 20
+
 
 class Writer:
     """Writes documents of one collection for the rows of a query."""
@@ -55,6 +58,9 @@ class Writer:
     _needs_old = True
     _rows_left = 1
     """How many rows may still need a new key."""
+    _batch_max = BATCH_MAX
+    _batch_bytes: int | None = None
+    """The size of the last batch's old and new documents, if it decides `_batch_max`."""
 
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
@@ -82,8 +88,9 @@ class Writer:
         if self.options.overwrite == "conflict" and len(rows) > atomic_rows_max(self.run, self.options):
             raise self.writes.too_many_rows()
         done, self._rows_left = RowBuffer(self.run), len(rows)
-        for batch in _batches(map(self._prepare_insert, rows)):
-            self.write(batch)
+        self._begin_batches(rows)
+        for batch in self._distinct_batches(map(self._prepare_insert, rows)):
+            self._write_measured(batch)
             for pending in batch if self.returns_rows else ():
                 if not pending.failed:
                     done.append(pending.output_row())
@@ -214,8 +221,9 @@ class Writer:
         output = RowBuffer(self.run, () if is_ordered else (False,)) if remainder is None else remainder.output
         documents = zip(numbered) if is_ordered else self._by_document(numbered, is_large=rows.is_spilled)
         writes = map(partial(_coalesced, to_write), documents)
-        while batch := list(islice(writes, BATCH_MAX)):
-            self.write(batch)
+        self._begin_batches(rows)
+        while batch := list(islice(writes, self._batch_max)):
+            self._write_measured(batch)
             finished = batch if remainder is None else remainder.record(batch)
             for first in finished if self.returns_rows else ():
                 for pending in (first, *first.following):
@@ -236,6 +244,26 @@ class Writer:
         together = groupby(RowBuffer(self.run, (False,)).extend(keyed), itemgetter(0))
         groups = ([row for _, row in group] for _, group in together)
         return map(itemgetter(1), RowBuffer(self.run, (False,)).extend((group[0][0], group) for group in groups))
+
+    def _begin_batches(self, rows: RowBuffer) -> None:
+        if self.writes.may_have_large_documents(is_input_spilled=rows.is_spilled):
+            self._batch_max, self._batch_bytes = _FIRST_BATCH, 0
+
+    def _distinct_batches(self, writes: Iterable[PendingWrite]) -> Iterator[list[PendingWrite]]:
+        batch: dict[bytes, PendingWrite] = {}
+        for pending in writes:
+            if len(batch) == self._batch_max or pending.uuid in batch:
+                yield list(batch.values())
+                batch = {}
+            batch[pending.uuid] = pending
+        yield list(batch.values())
+
+    def _write_measured(self, batch: list[PendingWrite]) -> None:
+        """A batch is in memory several times over, so one of large documents must be short."""
+        self.write(batch)
+        if self._batch_bytes is not None:
+            fitting = _BATCH_BYTES * len(batch) // (self._batch_bytes or 1)
+            self._batch_max, self._batch_bytes = max(min(fitting, 4 * self._batch_max, BATCH_MAX), 1), 0
 
     def write(self, batch: list[PendingWrite]) -> None:
         """Write documents with distinct keys; raises `Conflict` and `NotAtomic`.
@@ -258,6 +286,8 @@ class Writer:
             for first in read if outdated else ():
                 if first.uuid in outdated:
                     writes.mark_stale(target, first)
+            if self._batch_bytes is not None:
+                self._batch_bytes += sum([len(one.record.document) for one in remaining if one.record is not None])
             remaining = self._send([first for first in remaining if first.record is not None])
         for first in batch:
             first.stored = first.record = None
@@ -281,6 +311,8 @@ class Writer:
     def _read(self, batch: list[PendingWrite]) -> None:
         uuids = [pending.uuid for pending in batch]
         found = self.store.fetch_to_write(self.collection, uuids) if self.collection.id else [None] * len(batch)
+        if self._batch_bytes is not None:
+            self._batch_bytes += sum(map(len, filter(None, found)))
         for pending, stored in zip(batch, found, strict=True):
             pending.stored, pending.version = stored, 0 if stored is None else values.version_of(stored)
             pending.old = None if stored is None else self.documents.whole(pending.uuid, stored)
@@ -438,17 +470,6 @@ def _coalesced(to_write: Callable[[Row], PendingWrite], rows: Sequence[_Numbered
     if len(rows) > 1:
         first.following = list(map(partial(_coalesced, to_write), zip(rows[1:])))
     return first
-
-
-def _batches(writes: Iterable[PendingWrite]) -> Iterator[list[PendingWrite]]:
-    """Yield batches of up to `BATCH_MAX` writes with distinct keys."""
-    batch: dict[bytes, PendingWrite] = {}
-    for pending in writes:
-        if len(batch) == BATCH_MAX or pending.uuid in batch:
-            yield list(batch.values())
-            batch = {}
-        batch[pending.uuid] = pending
-    yield list(batch.values())
 
 
 def _is_number(value: Any) -> TypeGuard[float]:

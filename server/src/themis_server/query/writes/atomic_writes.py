@@ -23,6 +23,7 @@ from themis_server.query.store import Collection
 from themis_server.query.transactions.read_log import CONTRADICTORY
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.context import WriteContext, WriteId
+from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.missed_searches import MissedSearch, report_escalated
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.placeholders import numbers_in, with_revisions
@@ -44,6 +45,7 @@ class AtomicWrites(BufferedWrites):
         super().__init__(context, prefix)
         self.writes = []
         self.rows_max = self.limits.writes_max
+        self.large_documents = LargeDocuments()
         self._is_open = reads.transaction is not None
         """Whether further statements follow before the commit."""
         self.is_observed = self._is_open or context.summary.is_observed

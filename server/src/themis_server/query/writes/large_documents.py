@@ -20,6 +20,9 @@ class LargeDocuments:
         self._unlisted_bytes = 0
         """Once the list is full, any other document counts with the mean size of the listed ones."""
 
+    def __len__(self) -> int:
+        return len(self._sizes)
+
     def record(self, page: Iterable[tuple[bytes, bytes]]) -> None:
         """Note pairs of a uuid and a stored form."""
         if not self._unlisted_bytes:

@@ -17,7 +17,6 @@ from themis_server.query.store import Collection
 from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic_writes import AtomicWrites, net_write
 from themis_server.query.writes.context import WriteContext, WriteId
-from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.write_set import BufferedWrites, WrittenCollection
 from themis_server.storage.writes import Write, WriteOp
@@ -81,7 +80,6 @@ class LargeWrites(AtomicWrites):
         super().__init__(context, prefix, reads)
         self.writes = SpilledWrites(context.run.spill)
         self.rows_max, self._room_bytes = self.limits.large_writes_max, self.limits.large_bytes_max
-        self.large_documents = LargeDocuments()
         self.validates_own_reads = not reads.is_serializable
         self._is_locked = is_locked
 
@@ -89,6 +87,10 @@ class LargeWrites(AtomicWrites):
     def validates_searches(self) -> bool:
         """Escalation validates any number of searches."""
         return super().validates_searches and not self._is_locked
+
+    def may_have_large_documents(self, *, is_input_spilled: bool) -> bool:
+        """A few short batches cost it little."""
+        return True
 
     def too_many_rows(self) -> Exception:
         """Return the error for more than `rows_max` documents."""

@@ -102,7 +102,7 @@ class WriteSet(ABC):
     """Its `Run.placeholder_prefix`. Empty if it has real revisions, or will not be committed."""
     remainder: Remainder | None = None
     large_documents: LargeDocuments | None = None
-    """Set if it divides its writes by the size of what they replace."""
+    """Set if it heeds the size of what its writes replace."""
     validates_own_reads = False
     """Whether the documents that it replaces are too many for the read set. Their records validate them anyway."""
     sources: SourceRows | None = None
@@ -129,6 +129,10 @@ class WriteSet(ABC):
         """Whether the inserts of an UPSERT need their searches. A serializable query validates all reads anyway."""
         limits, allows_phantoms = self._query.limits, self._query.summary.allows_phantoms
         return limits is not None and self._run.recorder is None and not allows_phantoms
+
+    def may_have_large_documents(self, *, is_input_spilled: bool) -> bool:
+        """Whether batches should begin short, and grow only as far as the size of their documents allows."""
+        return is_input_spilled or bool(self.large_documents)
 
     def too_many_rows(self) -> Exception:
         """Return the exception for more than `rows_max` documents."""
