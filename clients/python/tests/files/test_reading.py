@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 import json
 import zipfile
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
@@ -253,7 +254,7 @@ def test_extended_json_of_mongodb_becomes_plain(csv: Any) -> None:
             "canonical": "2024-01-31T10:00:00Z",
             "n": 9007199254740993,
             "price": 12.5,
-            "exact": 0.1234567890123456789,
+            "exact": Decimal("0.1234567890123456789"),
             "data": "01234567-89ab-cdef-0123-456789abcdef",
             "list": [5, 1.5],
             "$mine": {"$other": 1},

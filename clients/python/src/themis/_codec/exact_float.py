@@ -4,21 +4,23 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable
-from decimal import Decimal
+from decimal import MAX_EMAX, MAX_PREC, MIN_EMIN, Context, Decimal
 from typing import Any, Final, Self
 
 __all__ = ["ExactFloat", "parse_float"]
 
 _EXACT_CHARS_MAX: Final = 16
 """A double holds any 15 digits; one more character is the point."""
+_decimal: Final = Context(MAX_PREC, Emin=MIN_EMIN, Emax=MAX_EMAX, traps=[]).create_decimal
+"""Unlike `Decimal`, it takes any exponent that JSON allows."""
 
 
 def _by_digits(compare: Callable[[Any, Any], bool]) -> Callable[[float, object], Any]:
     def method(self: float, other: object) -> Any:
         if isinstance(other, float):
             is_tie = float(self) == float(other)
-            return compare(Decimal(str(self)), Decimal(str(other))) if is_tie else compare(float(self), float(other))
-        return compare(Decimal(str(self)), other) if isinstance(other, int | Decimal) else NotImplemented
+            return compare(_decimal(str(self)), _decimal(str(other))) if is_tie else compare(float(self), float(other))
+        return compare(_decimal(str(self)), other) if isinstance(other, int | Decimal) else NotImplemented
 
     return method
 
@@ -36,7 +38,7 @@ class ExactFloat(float):
     __ge__ = _by_digits(operator.ge)
 
     def __hash__(self) -> int:
-        return hash(Decimal(self._digits))
+        return hash(_decimal(self._digits))
 
     def __new__(cls, digits: str | float) -> Self:
         """Parse the text of a number."""
@@ -51,6 +53,6 @@ class ExactFloat(float):
 def parse_float(digits: str) -> float:
     """Parse a JSON number: as a plain float, unless that would change its value."""
     number = float(digits)
-    if len(digits) <= _EXACT_CHARS_MAX or (shortest := repr(number)) == digits or Decimal(shortest) == Decimal(digits):
+    if len(digits) <= _EXACT_CHARS_MAX or (shortest := repr(number)) == digits or _decimal(shortest) == _decimal(digits):
         return number
     return ExactFloat(digits)

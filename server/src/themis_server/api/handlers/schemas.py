@@ -89,6 +89,7 @@ class SchemaHandlers:
         call.query()
         namespace, name = call.path_values()
         raw = await call.body()
+        self._decode(raw)  # the rest is checked together with the constraints that it keeps
         parsed: dict[bytes, SchemaRecord] = {}
 
         async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
@@ -175,10 +176,13 @@ class SchemaHandlers:
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
         return record
 
+    def _decode(self, raw: bytes) -> models.CollectionSchemaChange:
+        _reject_unsupported(raw)
+        return decode_body(_change, raw, strict=self._strict_json)
+
     async def _record(self, queue: str, raw: bytes) -> SchemaRecord:
         """Parse and validate a schema change; raises invalid_body."""
-        _reject_unsupported(raw)
-        body = decode_body(_change, raw, strict=self._strict_json)
+        body = self._decode(raw)
         check_integers(raw)
         record = SchemaRecord(
             schema=_object(body.schema, "schema"),
