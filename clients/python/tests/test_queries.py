@@ -357,7 +357,7 @@ def test_options_of_queries_are_those_of_the_specification(
     options: dict[str, Any] = {
         "full_count": True, "count": True, "profile": True, "stream": False, "max_runtime_ms": 5000,
         "memory_limit": 1 << 24, "fail_on_warning": True, "max_warning_count": 5, "cache": False, "idle_ttl_s": 30,
-        "consistency": "bounded", "max_lag_ms": 100, "atomic": True,
+        "consistency": "bounded", "max_lag_ms": 100, "atomic": True, "in_batches": False,
     }  # fmt: skip
     client = connect([server.url()]).with_options(**options, optimizer_rules=["-all"], batch_size=7, query_id="mine")
     client.query(NUMBERS.format(3))

@@ -149,8 +149,12 @@ class Database(Shop):
         )
         try:
             return await asyncio.to_thread(run_query, text, store, params, **options)
+        except RequestError:
+            if not data.is_fractured:
+                raise
         finally:
             data.close()
+        return await self.query(text, params, writes_max=writes_max, on_request=on_request, **options)  # as a node does
 
     async def contents(self) -> dict[str, Any]:
         """Return the documents of all collections."""

@@ -52,7 +52,7 @@ def test_an_example_may_be_a_parameter_whose_attributes_vary():
 
 
 def test_the_value_of_an_example_is_evaluated_once():
-    found = run_query("UPSERT {a: 1 / @zero} INSERT {} UPDATE {} IN c RETURN OLD", filled(), {"zero": 0})
+    found = run_query("UPSERT {a: WARN(@zero, 'once')} INSERT {} UPDATE {} IN c RETURN OLD", filled(), {"zero": 0})
     assert (found.rows, len(found.warnings)) == ([None], 1)
 
 
