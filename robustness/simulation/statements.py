@@ -21,7 +21,7 @@ from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.fractures import FractureDetector
-from themis_server.shard.consistency.read_guard import STRONG, ReadRequirement
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, ReadRequirement
 from themis_server.shard.node_guard import NodeGuard
 from themis_server.shard.replica import Replica
 from themis_server.shard.snapshots.intents import intent_floors
@@ -39,6 +39,8 @@ if TYPE_CHECKING:
 
 _STATEMENTS_PER_ROUND: Final = 4
 _ROUNDS_MAX: Final = 20
+_SESSION_SHARE: Final = 0.7
+"""Of the reads by key: like a query's, they pass one barrier first, and then wait for no later intent."""
 _VIEWS: Final = 24
 """After one barrier. Replicas disagree only for moments."""
 _BARRIER_S: Final = 0.25
@@ -75,7 +77,7 @@ class Statements:
             self._random.choice(gateways).serve(self._run, lambda _: None)
 
     async def _run(self, gateway: SimulatedGateway) -> None:
-        kind = self._random.choice((self._by_keys, self._by_pages, self._in_views))
+        kind = self._random.choice((self._by_keys, self._by_keys, self._by_pages, self._in_views))
         ranges_since = gateway.shards.routing.topology.shard_map.ranges_since
         async for found, stamps in kind(gateway):
             if FractureDetector(ranges_since, rereads=True).accepts(stamps):
@@ -96,10 +98,16 @@ class Statements:
 
     async def _by_keys(self, gateway: SimulatedGateway) -> AsyncIterator[_Reads]:
         found, stamps = list[tuple[int, bytes | None]](), list[ReadStamp]()
+        shards, consistency = gateway.shards, STRONG
+        if self._random.random() < _SESSION_SHARE:
+            counted = shards.responses(await shards.count(self._collections, STRONG))
+            consistency = Consistency(Level.EVENTUAL, session={job.place.shard_id: one.version for job, one in counted})
         for number in self._random.choices(range(len(self._accounts)), k=4):
             account = self._accounts[number]
             owner = gateway.shards.routing.topology.shard_map.owner(PlacementKey(account.key))
-            entity = await gateway.shards.read_one(owner, account.collection.to_bytes(4) + account.uuid, STRONG, True)
+            entity = await gateway.shards.read_one(
+                owner, account.collection.to_bytes(4) + account.uuid, consistency, True
+            )
             found.append((number, entity.stored))
             stamps += entity.served.stamps
             await self._pause()
