@@ -171,6 +171,6 @@ async def test_an_atomic_statement_validates_the_pages_that_it_took(
     text = f"INSERT {{sum: SUM(FOR p IN POINTS(cpu) LIMIT {limit} RETURN p.n)}} INTO totals RETURN NEW.sum"
     await Database(node).collection("totals")
 
-    (total,) = (await Database(node).query(text, on_request=interfere, atomic=True, validates_reads=True)).rows
+    (total,) = (await Database(node).query(text, on_request=interfere, validates_reads=True)).rows
 
     assert (len(commits), total >= 1000) == (evaluations, evaluations == 2)
