@@ -182,12 +182,13 @@ async def test_a_lookup_stays_routed_while_the_children_are_written(nodes, monke
     db, many, written = Database(nodes[0].node), CopyReader.many, cycle(children("tickets", "ann"))
 
     async def after_a_write(self, lookups):
+        monkeypatch.setattr(CopyReader, "many", many)  # a write between two lookups would restart the query
         with untraced():
             await db.patch(f"tickets/t{next(written)}", seen=next(_numbers))
         return await many(self, lookups)
 
-    monkeypatch.setattr(CopyReader, "many", after_a_write)
     for rest, expected, _ in READS:
+        monkeypatch.setattr(CopyReader, "many", after_a_write)
         rows, shards, _ = await measure(nodes[4], f"FOR t IN tickets FILTER t.owner == @o {rest}", "ann", True)
         assert (rows, shards) == (expected(children("tickets", "ann")), 3)
 
