@@ -350,6 +350,7 @@ class QueryDataService:
         if not (self.reads_whole and is_exposed) or self.wrote:
             reads.start_over()
         elif self.is_fractured or self._fallback.lacks_reads or not reads.is_whole():
+            self.leave_view("it reads other shards")
             self.is_fractured = True
             raise failures.fractured()
 
