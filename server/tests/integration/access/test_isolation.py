@@ -5,15 +5,15 @@ from __future__ import annotations
 import json
 import re
 import zlib
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from collections.abc import AsyncIterator
+from contextlib import ExitStack, asynccontextmanager
 from typing import Any
 
 import pytest
 
 from server.tests.access_client import Caller, outcome, urn
 from server.tests.integration.access.tenants import DOCS, MARKER, Tenants, running_query
-from themis import ThemisClient, ThemisError
+from themis import AsyncThemisClient, ThemisError
 from themis_cli.assistants.backend import ToolBackend
 from tools.waiting import wait_for
 
@@ -330,19 +330,21 @@ def test_the_audit_log_shows_an_admin_only_its_namespaces(tenants: Tenants) -> N
     assert "shop" not in tenants["foreigner"]("GET", "/access/audit?operation=alterNamespace").text
 
 
-def test_an_assistant_has_the_rights_of_its_token_even_if_it_may_write(tenants: Tenants) -> None:
-    @contextmanager
-    def tools(name: str) -> Iterator[ToolBackend]:
-        with ThemisClient(f"http://127.0.0.1:{tenants.port}", namespace="shop", token=tenants[name].token) as client:
+async def test_an_assistant_has_the_rights_of_its_token_even_if_it_may_write(tenants: Tenants) -> None:
+    @asynccontextmanager
+    async def tools(name: str) -> AsyncIterator[ToolBackend]:
+        url = f"http://127.0.0.1:{tenants.port}"
+        async with AsyncThemisClient(url, namespace="shop", token=tenants[name].token) as client:
             yield ToolBackend(client, may_write=True)
 
-    with tools("read_only") as reading:
-        assert MARKER in str(reading.collections(None))
+    async with tools("read_only") as reading:
+        assert MARKER in str(await reading.collections(None))
         with pytest.raises(ThemisError, match="needs the role writer"):
-            reading.query("INSERT {} INTO docs", None, None)
-    with tools("foreigner") as foreign:
-        assert foreign.collections(None) == {"namespace": "shop", "collections": [], "other_namespaces": ["rival"]}
-        assert MARKER not in str(foreign.query(f"RETURN DOCUMENT('{urn('shop')}')", None, "rival"))
+            await reading.query("INSERT {} INTO docs", None, None)
+    async with tools("foreigner") as foreign:
+        listed = await foreign.collections(None)
+        assert listed == {"namespace": "shop", "collections": [], "other_namespaces": ["rival"]}
+        assert MARKER not in str(await foreign.query(f"RETURN DOCUMENT('{urn('shop')}')", None, "rival"))
 
 
 def test_a_graph_without_collections_is_not_found_inline_by_a_foreigner(tenants: Tenants) -> None:
