@@ -6,6 +6,7 @@ from collections import Counter
 
 import orjson
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.inprocess import prefix
@@ -238,6 +239,22 @@ async def test_a_mover_asks_again_until_a_slow_worker_has_tallied_the_copy(monke
 
     assert [answer.tallies for answer in answers[:3]] == [{}] * 3
     assert any([answer.tallies for answer in answers if answer])
+
+
+async def test_a_late_request_for_other_keys_does_not_fail_the_verification(monkeypatch):
+    tally_copy, late = MoveWorkers.tally_copy, []
+
+    async def after_a_late_one(self, target, command, wait_s):
+        if len(command.keys) > 2:
+            late.append(await tally_copy(self, target, replace(command, keys=command.keys[::2]), wait_s))
+        return await tally_copy(self, target, command, wait_s)
+
+    monkeypatch.setattr(MoveWorkers, "tally_copy", after_a_late_one)
+    async with Node() as node:
+        await fill(node)
+        await node.move(1, 2)
+
+    assert any(late)
 
 
 @pytest.mark.parametrize(("bytes_per_s", "run_bytes"), [(0, 64 << 20), (2 << 20, 8 << 20), ((1 << 20) - 1, None)])

@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import count
@@ -69,7 +69,7 @@ class MoveWorkers:
         self._names: dict[int, str] = {}
         self._stages: dict[int, tuple[object, float]] = {}
         """By shard: the stage of its move, and since when it is known. Any view of a stage serves all of its tasks."""
-        self._tallying: dict[int, tuple[tuple[MoveRecord, bytes], _Tallying]] = {}
+        self._tallying: dict[int, tuple[tuple[MoveRecord, Sequence[bytes]], _Tallying]] = {}
 
     async def produce(self, source: Replica, task: Callable[[str, PagedReader, RunStore], T]) -> T | None:
         """Return the result of a task that writes the one run of a source; None if it failed."""
@@ -115,10 +115,10 @@ class MoveWorkers:
         if (record.id, record.phase) != (command.move, Phase.IMPORTING):
             return None
         position, task = self._tallying.get(group, (None, None))
-        if task is None or position != (record, command.keys[0]):
+        if task is None or position != (record, command.keys):  # a late duplicate may list other keys
             work = partial(tasks.tally_copy, group, record, command.keys, _TALLY_BYTES)
             task = asyncio.create_task(self._run(target, work), name="move-tally")
-            self._tallying[group] = (record, command.keys[0]), task
+            self._tallying[group] = (record, command.keys), task
         await asyncio.wait([task], timeout=wait_s)
         found = task.result() if task.done() and not task.cancelled() else ({}, command.keys[0])
         return None if found is None else MoveResult(record, True, tallies=found[0], cursor=found[1])
