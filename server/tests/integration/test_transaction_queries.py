@@ -212,7 +212,7 @@ def test_allow_phantoms_keeps_a_statement_atomic_without_validating_its_scans(db
         client.query(f"LET found = POINTS('cpu') FOR s IN cpu FILTER LENGTH(found) REMOVE s IN cpu {options}")
         assert db.query("RETURN LENGTH(cpu)") == [0]
     with pytest.raises(ApiError, match="drop in_batches"):
-        atomic.query(f"INSERT {{}} INTO items {options}", in_batches=True)
+        atomic.with_options(in_batches=True).query(f"INSERT {{}} INTO items {options}")
     with pytest.raises(ApiError, match="remove allowPhantoms"), db.transaction() as tx:
         tx.query(f"INSERT {{}} INTO items {options}")
     assert db.query("RETURN LENGTH(items)") == [10]
