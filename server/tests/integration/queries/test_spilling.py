@@ -131,7 +131,13 @@ def test_a_sort_by_an_index_streams_documents_that_would_spill(shop: Asking) -> 
     shop.ask("FOR i IN 1..20000 INSERT {k: i * 7919 % 2003, text: REPEAT('x', 900)} INTO wide")
     shop.client.call("createIndex", index, namespace=NAMESPACE, collection="wide", expect=202)
     query = "FOR d IN wide SORT d.k DESC RETURN d"
-    expected, plain = fetch_all(shop, query, memory_limit=32 << 20, optimizer={"rules": ["-sort-by-index"]})
+
+    def sorted_on_disk() -> list[Any]:
+        rows, stats = fetch_all(shop, query, memory_limit=32 << 20, optimizer={"rules": ["-sort-by-index"]})
+        return rows if "spilled_bytes" in stats else []
+
+    # Until the insert is flushed, a worker has free memory from reading the log, which its limit does not count.
+    expected = wait_for(sorted_on_disk, "a sort that spills")
 
     def is_ready() -> bool:
         found = shop.client.call("getIndex", namespace=NAMESPACE, collection="wide", index="k", expect=200)
@@ -141,5 +147,4 @@ def test_a_sort_by_an_index_streams_documents_that_would_spill(shop: Asking) -> 
     rows, stats = fetch_all(shop, query, memory_limit=32 << 20)
 
     assert rows == expected
-    assert plain["spilled_bytes"]
     assert (stats["documents_looked_up"], stats.get("spilled_bytes")) == (20_000, None)
