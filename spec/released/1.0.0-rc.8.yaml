@@ -1,4 +1,4 @@
-# Published as 1.0.0-rc.7. Never edit: python -m tools.specdiff compares the present specification with it.
+# Published as 1.0.0-rc.8. Never edit: python -m tools.specdiff compares the present specification with it.
 openapi: 3.1.0
 info:
   title: ThemisDB
@@ -44,6 +44,8 @@ info:
 
 
     **Access.** A cluster in the mode `enforced` needs `Authorization: Bearer TOKEN` or the client certificate of a user.
+
+    So does a node on loopback in any mode, except from its own user and root.
 
     InfluxDB''s clients may send the token as `Token` or as the password of `Basic`. `x-themis-access` names the role that
     an
@@ -1723,6 +1725,8 @@ paths:
 
         response reaches its size limit, the remaining items have the error `batch_response_limit`: request them again.
 
+        A strong request sees only whole transactions; several do if they share a read-only transaction.
+
         '
       x-themis-routing: urn
       x-themis-idempotent: true
@@ -2694,7 +2698,7 @@ paths:
 
         completes the last word. With `vector`, the ranking by text and the ranking by similarity are fused. The search
 
-        runs as one AQL statement, which the response includes. It needs release 0.7.
+        runs as one AQL statement, which the response includes.
 
         '
       x-themis-routing: any
@@ -2922,7 +2926,7 @@ paths:
       description: '`update` is atomic, and its only row is the new document. The only row of `update_where` and `delete_where`
         is the
 
-        number of documents; like a query, they are atomic up to 10,000 documents and 8 MiB, and write in parts beyond that.
+        number of documents; like a query, each is one transaction of up to 1,000,000 documents and 512 MiB.
 
         With an `Idempotency-Key`, a retry returns the first result.
 
@@ -9922,7 +9926,10 @@ paths:
       description: 'After the response, every write is validated, on every node and route. Existing documents are kept and
         validated in
 
-        the background. The schema replaces any previous one.
+        the background. The JSON Schema is replaced. Of `primary_key`, `checks`, `generated` and `foreign_keys`, those that
+        are
+
+        omitted stay as they are, the others are replaced, and an empty value removes them.
 
         '
       x-themis-routing: leader
@@ -11201,10 +11208,12 @@ paths:
       operationId: listEntities
       tags: [Catalogue]
       summary: List the entities of a collection.
-      description: 'Paginated, in uuid order across all shards. A listing is not a snapshot: an entity that exists throughout
-        is listed
+      description: 'Paginated, in uuid order across all shards. A strong page has only whole transactions. Pages are separate
+        reads, unless
 
-        exactly once, and one written or deleted meanwhile may or may not be.
+        they share a read-only transaction: an entity that exists throughout is listed exactly once, and one written or deleted
+
+        meanwhile may or may not be.
 
         '
       x-themis-routing: all
@@ -11232,6 +11241,7 @@ paths:
       - {$ref: '#/components/parameters/Consistency'}
       - {$ref: '#/components/parameters/MaxLagMs'}
       - {$ref: '#/components/parameters/Session'}
+      - {$ref: '#/components/parameters/Transaction'}
       - {$ref: '#/components/parameters/RequestId'}
       responses:
         '200':
@@ -11343,8 +11353,8 @@ paths:
             application/problem+json:
               schema: {$ref: '#/components/schemas/Problem'}
         '429':
-          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
-          x-themis-codes: [too_many_connections, rate_limited]
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_requests, too_many_connections, rate_limited]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             Retry-After: {$ref: '#/components/headers/Retry-After'}
@@ -11384,9 +11394,9 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
         '503':
           description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
-            `node_unreachable`, `lag_exceeded`, `session_not_reached`, `lock_timeout`.'
+            `node_unreachable`, `lag_exceeded`, `session_not_reached`, `snapshot_lost`, `lock_timeout`.'
           x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lag_exceeded,
-            session_not_reached, lock_timeout]
+            session_not_reached, snapshot_lost, lock_timeout]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             Retry-After: {$ref: '#/components/headers/Retry-After'}
@@ -20467,11 +20477,10 @@ paths:
         `options.full_count` or writes, the whole query runs first. Collections of any model are resolved in `namespace`.
         A
 
-        query writes up to 10,000 documents and 8 MiB as one transaction. Beyond that it fails if `options.atomic` is set,
-        and
+        query is one transaction of up to 1,000,000 documents and 512 MiB, and a larger one is refused. With `options.in_batches`
 
-        otherwise writes in parts; after a failure, the error''s `writes_executed` then counts the documents written. A write
-        is conditional on the document version that the query read,
+        it has no limit; after a failure, the error''s `writes_executed` then counts the documents written. A write is conditional
+        on the document version that the query read,
 
         and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
 
@@ -26025,9 +26034,7 @@ paths:
 
         With `Accept: application/json; token-table=ID`, `tokens` is empty and `token_table` takes its place. ID is the
 
-        `token_table.id` that the client has, or `none`; the table is sent only if it differs. Nodes before 0.4 ignore
-
-        the parameter and send `tokens`.
+        `token_table.id` that the client has, or `none`; the table is sent only if it differs.
 
         '
       x-themis-routing: any
@@ -33157,7 +33164,7 @@ paths:
       description: 'Enables the features of the release that all nodes run. Afterwards no node can return to the previous
         release. It is
 
-        needed only if `cluster.auto_finalize` is off, and fails with `not_ready` while a node runs an older release.
+        needed unless `cluster.auto_finalize` is on, and fails with `not_ready` while a node runs an older release.
 
         '
       x-themis-routing: leader
@@ -34300,9 +34307,9 @@ paths:
 
         collection of the plan. Once all have their chunks and their indexes are ready, gives them their names, and adds the
 
-        plan''s users and grants. The bodies of a restore may have 8 MiB even if batches may not. Only a node of release 0.4
+        plan''s users and grants. The bodies of a restore may have 8 MiB even if batches may not.
 
-        applies quotas to it. While its job is paused, every request but a `first` gets job_conflict.
+        While its job is paused, every request but a `first` gets job_conflict.
 
         '
       x-themis-routing: all
@@ -38518,7 +38525,7 @@ paths:
       operationId: setQuota
       tags: [Access]
       summary: Set the quota of a namespace.
-      description: 'Replaces all its limits; one that is left out is removed. A limit below the usage deletes nothing.
+      description: 'A limit that is left out stays as it is. A limit below the usage deletes nothing.
 
         '
       x-themis-routing: leader
@@ -40236,8 +40243,7 @@ components:
     ChangeArrayMatching:
       name: array_matching
       in: query
-      description: With `elements`, the filter matches the elements of arrays, as in MongoDB. Otherwise they compare as a
-        whole.
+      description: How the filter matches arrays; by default it matches their `elements`. `checked` is a synonym of that.
       required: false
       schema:
         type: string
@@ -40710,8 +40716,7 @@ components:
           description: One operation per entity, or the steps of a sequential transaction.
           maxItems: 20000
           items: {$ref: '#/components/schemas/TransactionOperation'}
-        mode: {description: How the operations relate to each other; by default `simultaneous`. All nodes must run release
-            0.5., $ref: '#/components/schemas/TransactionMode'}
+        mode: {description: How the operations relate to each other; by default `simultaneous`., $ref: '#/components/schemas/TransactionMode'}
         reads:
           type: array
           description: The `reads` of the transaction's statements. If any of that data has changed, the error is transaction_conflict.
@@ -40721,13 +40726,10 @@ components:
     ArrayMatching:
       type: string
       enum: [elements, whole, checked]
-      description: 'How a filter matches arrays. `elements` is recommended: as in MongoDB, a comparison also matches an element,
-        and a path
+      description: 'How a filter matches arrays. With `elements`, as in MongoDB, a comparison also matches an element, and
+        a path continues
 
-        continues into arrays. `whole` compares an array as one value. `checked` selects what `whole` does, but a find or
-        count
-
-        warns if `elements` would differ, and a write fails at a document that only `whole` selects.
+        into arrays. `whole` compares an array as one value. `checked` is a synonym of `elements`.
 
         '
     SearchOperator:
@@ -40781,7 +40783,7 @@ components:
           type: object
           additionalProperties: {}
           description: 'The conditions, as for `find`. Default: all documents.'
-        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         facets:
           type: array
           description: The paths whose values to count among all matches. An array counts once for each distinct element.
@@ -40807,7 +40809,7 @@ components:
         limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}
         offset: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'The number of hits before the page.
             Default: 0.'}
-        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how
             far behind a replica may be, in milliseconds. Default: 5000.'}
     SearchMatch:
@@ -40883,10 +40885,10 @@ components:
           maxItems: 256
           items: {type: string, description: A dotted path.}
         after: {type: string, description: 'The `next` of the previous page, which had the same filter and sort.'}
-        consistency: {description: 'The read consistency level. Default: the `query_consistency` of the namespace.', $ref: '#/components/schemas/ReadLevel'}
+        consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how
             far behind a replica may be, in milliseconds. Default: 5000.'}
-        array_matching: {description: 'How the filter matches arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out
             first, counted from `after`. Default: 0.'}
         projection:
@@ -40916,7 +40918,9 @@ components:
         if_match: {description: 'For `update`, the version that the document must have.', $ref: '#/components/schemas/ExpectedVersion'}
         upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
         model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
-        array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: checked.', $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
+        in_batches: {type: boolean, description: 'For `update_where` and `delete_where`, as the option of a query. Default:
+            false.'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.
@@ -41065,8 +41069,8 @@ components:
         version before the transaction, and the results to that after it. `collapsed` is `simultaneous` for the net writes
         of steps that are too many to send, and fails with transaction_too_large where their order may matter. `preview` writes
         nothing: its items are the entities that `sequential` would leave removed by a cascade, with their current versions.
-        `auto` (release 0.6) is `sequential`, but cascades after all operations if a step would otherwise fail or a moved
-        child would lose data. It fails with foreign_key_violation if a parent that is deleted and put again would lose children.'
+        `auto` is `sequential`, but cascades after all operations if a step would otherwise fail or a moved child would lose
+        data. It fails with foreign_key_violation if a parent that is deleted and put again would lose children.'
     TransactionOperation:
       type: object
       description: What a transaction does with one entity. A member that the operation does not take is an error.
@@ -41109,7 +41113,7 @@ components:
         name: {description: Its name., $ref: '#/components/schemas/Name'}
         options: {description: Its options., $ref: '#/components/schemas/NamespaceOptions'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
-        placement: {description: Its placement. Releases before 0.5 omit it., $ref: '#/components/schemas/Placement'}
+        placement: {description: Its placement., $ref: '#/components/schemas/Placement'}
         shard: {type: string, description: The shard that has a colocated namespace now.}
         placement_key: {type: string, description: 'For a colocated namespace, the UUID whose hash selects its shard.'}
     NamespaceOptions:
@@ -41118,12 +41122,6 @@ components:
       required: [auto_create_collections]
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.}
-        query_consistency: {description: 'The consistency of queries that only read and choose none. If missing, it is strong.',
-          $ref: '#/components/schemas/QueryConsistency'}
-    QueryConsistency:
-      type: string
-      description: A read consistency level that a namespace can make the default of its queries.
-      enum: [strong, snapshot]
     NamespaceOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
@@ -41131,7 +41129,6 @@ components:
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.
             Initially the server's setting.}
-        query_consistency: {description: The consistency of queries that only read and choose none. Initially strong., $ref: '#/components/schemas/QueryConsistency'}
     NamespaceCreate:
       type: object
       description: A namespace to create.
@@ -41181,7 +41178,7 @@ components:
           items: {$ref: '#/components/schemas/Referrer'}
         pending_deletes:
           type: array
-          description: Its documents that are being deleted in parts because of their cascades; missing if there are none.
+          description: Its documents that are being deleted in batches because of their cascades; missing if there are none.
           items: {$ref: '#/components/schemas/PendingDelete'}
     CollectionOptions:
       type: object
@@ -41280,10 +41277,7 @@ components:
         expressions: {type: boolean, description: 'Whether a field that is a function call or a calculation is an AQL expression,
             unless the collection has an
 
-            attribute of that name. If false, every field is a path. Default: true. SDKs send it with such fields, so that
-            a
-
-            server before release 0.5 rejects them.
+            attribute of that name. If false, every field is a path. Default: true.
 
             '}
     IndexScope:
@@ -41335,7 +41329,7 @@ components:
             a vector or full-text index at present.'
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
-        unique: {type: boolean, description: Whether no two documents may have the same values. Missing before release 0.4.}
+        unique: {type: boolean, description: Whether no two documents may have the same values.}
         error: {description: Why the build failed., $ref: '#/components/schemas/ItemError'}
         duplicates:
           type: array
@@ -41344,7 +41338,7 @@ components:
         dimensions: {type: integer, format: int32, minimum: 1, maximum: 16384, description: 'For type vector, the number of
             elements of each vector.'}
         analyzer: {type: string, description: 'For type fulltext, the analyzer of its fields.'}
-        scope: {description: Where its entries are. Missing before release 0.5., $ref: '#/components/schemas/IndexScope'}
+        scope: {description: Where its entries are., $ref: '#/components/schemas/IndexScope'}
         where: {type: string, description: 'For a partial index, the condition that its documents satisfy.'}
         expressions: {type: boolean, description: Whether some fields are AQL expressions. Missing if all are paths.}
         paused: {type: boolean, description: Whether the job that builds it is paused. Missing if not.}
@@ -41497,8 +41491,7 @@ components:
         primary_key_index: {type: boolean, description: 'Whether the primary key also serves ranges, order and prefixes. Unless
             another index begins with it, the collection then has the index
 
-            `_primary_key`, which is not listed. By default, a key that has been served stays so; otherwise the setting `catalog.primary_key_index`
-            decides.
+            `_primary_key`, which is not listed. The default is true, unless `primary_key` is omitted too.
 
             '}
     ForeignKeyDefinition:
@@ -41913,7 +41906,7 @@ components:
         sheet: {type: string, minLength: 1, description: The sheet of a workbook.}
         records: {type: string, minLength: 1, description: The member of a JSON object that has the records.}
         staged: {type: boolean, description: 'Whether to load a new collection as sorted files, without change events, and
-            give it its name only when it is complete. It needs the role admin and release 0.6.'}
+            give it its name only when it is complete. It needs the role admin.'}
     ImportToPreview:
       type: object
       description: The options of a preview.
@@ -42056,7 +42049,12 @@ components:
         cursor: {type: string, description: Where the next page begins; missing on the last.}
     CollectionChange:
       type: object
-      description: What a collection is to be. What is omitted stays as it is.
+      description: 'What a collection is to be. What is omitted stays as it is, also within `schema`. But with `model`, `options`
+        and `indexes`
+
+        it is a whole definition, and gets only the constraints that `schema` lists.
+
+        '
       additionalProperties: false
       required: [name]
       properties:
@@ -42064,7 +42062,7 @@ components:
         model: {description: Its model. With it a missing collection is created., $ref: '#/components/schemas/Model'}
         options: {description: The options to set., $ref: '#/components/schemas/CollectionOptionsChange'}
         schema: {description: 'Its schema, which all documents must satisfy. Unless the change is lenient, those that do not
-            get its defaults after the publication.', $ref: '#/components/schemas/CollectionSchemaChange'}
+            get its defaults, and only then does it require them.', $ref: '#/components/schemas/CollectionSchemaChange'}
         drop_schema: {type: boolean, description: 'Whether to drop its schema. Default: false.'}
         indexes:
           type: array
@@ -42300,8 +42298,7 @@ components:
           minItems: 1
           maxItems: 16
           items: {type: string, minLength: 1, maxLength: 1024, description: A top-level attribute.}
-        array_matching: {description: 'How the filter matches arrays. Unless it is `elements`, they compare as a whole.',
-          $ref: '#/components/schemas/ArrayMatching'}
+        array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
     VectorMetric:
       type: string
       description: 'The similarity metric and its score: the `cosine`, the `dot` product, or for `l2` 1 / (1 + distance).
@@ -42323,7 +42320,7 @@ components:
           type: object
           description: The document as AQL returns it, without the vector.
           additionalProperties: {}
-        key: {type: string, description: 'Its name, or its uuid if it has none. Nodes before release 0.4 leave it out.'}
+        key: {type: string, description: 'Its name, or its uuid if it has none.'}
     VectorMatches:
       type: object
       description: The result of a vector search.
@@ -42391,7 +42388,11 @@ components:
           type: array
           description: The time of each point.
           maxItems: 100000
-          items: {description: 'Unix time in milliseconds (or `unit`), or an ISO 8601 string.'}
+          items: {description: 'Unix time in milliseconds (or `unit`), which may have a fraction, or an ISO 8601 string.'}
+        time_fraction:
+          type: array
+          description: What to add to each time, as in a series that was read.
+          items: {type: number, minimum: 0, description: 'A part of a millisecond (or of `unit`), less than 1.'}
         values:
           type: object
           description: 'For each field, an array with one value per time: numbers, strings or booleans, and null for none.
@@ -42559,13 +42560,22 @@ components:
           additionalProperties: {}
         time:
           type: array
-          description: The time of each point, or the start of its window; ascending.
+          description: 'The time of each point, or the start of its window; ascending. The SDKs add `time_fraction` to it,
+            and keep all
+
+            digits.
+
+            '
           items: {type: integer, format: int64, minimum: -9007199254740991, maximum: 9007199254740991, description: 'A number
               of milliseconds since 1970, or of `unit` if that is `s` or `us`.'}
         values:
           type: object
           description: For each field, an array with one value per time, and null for none.
           additionalProperties: {}
+        time_fraction:
+          type: array
+          description: What each time has beyond the whole number in `time`, if any has more.
+          items: {type: number, description: 'A part of the unit of `time`, with up to nine digits.'}
         time_ns:
           type: array
           description: 'With the unit `ns`, the exact times as strings, because they overflow many JSON parsers; `time` then
@@ -42654,7 +42664,7 @@ components:
         weight: {type: number, description: 'The total weight of its edges; without a `weight`, their number.'}
         node_ids:
           type: array
-          description: The entities by collection and key, as in `airports/JFK`. Nodes before release 0.4 leave it out.
+          description: The entities by collection and key, as in `airports/JFK`.
           items: {type: string, description: The `_id` of an entity.}
         edge_ids:
           type: array
@@ -42705,8 +42715,7 @@ components:
         max_warning_count: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The maximum number of warnings
             returned. Default: 10.'}
         consistency: {description: 'The read consistency level, as for entities. With `snapshot` the query and its cursor
-            read one state of all shards, and it must not write. Default: the `query_consistency` of the namespace if the
-            query only reads, else strong.', $ref: '#/components/schemas/ReadLevel'}
+            read one state of all shards, and it must not write. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how
             far behind a replica may be, in milliseconds. Default: 5000.'}
         cache: {type: boolean, description: 'Whether the result cache and the column cache may be used. A cached result is
@@ -42714,8 +42723,9 @@ components:
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: 'The cursor''s idle timeout in
             seconds. Default: 60.'}
         optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
-        atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. One that is too
-            large then fails with nothing written, instead of writing in parts. Default: false.'}
+        atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch
+            by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
     QueryOptimizer:
       type: object
       description: The optimizer settings. No rule ever changes a result.
@@ -42781,8 +42791,8 @@ components:
         execution_time_s: {type: number, description: Its execution time in seconds., minimum: 0}
         memory_bytes_max: {description: 'Its peak memory in bytes, beyond that of an idle worker.', $ref: '#/components/schemas/Count'}
         from_cache: {type: boolean, description: Whether the rows came from the result cache.}
-        writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in parts, not as one transaction.
-            The first warning says why.'}
+        writes_in_parts: {type: boolean, description: 'Present and true if the query wrote in batches, as `in_batches` allows,
+            and not as one transaction.'}
         spilled_bytes: {description: 'The bytes that it wrote to temporary files, on all nodes; absent if it fitted in memory.',
           $ref: '#/components/schemas/Count'}
         routing: {description: What it has contacted so far., $ref: '#/components/schemas/QueryRouting'}
@@ -42959,6 +42969,8 @@ components:
             limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch
+            by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
     DetachedQuery:
       type: object
       description: The status of a detached query.
@@ -43134,7 +43146,7 @@ components:
           type: array
           description: The shards, in the order of their ids.
           items: {$ref: '#/components/schemas/Shard'}
-        cluster_id: {description: The cluster's id; missing from nodes before 0.2., $ref: '#/components/schemas/ClusterId'}
+        cluster_id: {description: The cluster's id., $ref: '#/components/schemas/ClusterId'}
         tokens:
           type: array
           description: The token table, sorted by token as unsigned numbers, which is also their string order. Tokens are
@@ -43227,7 +43239,7 @@ components:
       required: [status]
       properties:
         status: {type: string, description: Always ok; anything else is a Problem., const: ok}
-        cluster_id: {description: 'The id of the node''s cluster, once known; missing from nodes before 0.2.', $ref: '#/components/schemas/ClusterId'}
+        cluster_id: {description: 'The id of the node''s cluster, once known.', $ref: '#/components/schemas/ClusterId'}
     AdminTopology:
       type: object
       description: The shards as an operator sees them.
@@ -43425,11 +43437,11 @@ components:
             from quorum loss; otherwise missing.}
         recommendations:
           type: array
-          description: What the cluster would gain by the setting `defaults`, or by finalizing an upgrade; missing if nothing.
+          description: What an operator should do although nothing is wrong, such as finalizing an upgrade; missing if nothing.
           items: {type: string, description: One sentence.}
         failure_domains:
           type: array
-          description: What the loss of each datacenter and each rack with data nodes would stop; missing before 0.7.
+          description: What the loss of each datacenter and each rack with data nodes would stop.
           items: {$ref: '#/components/schemas/FailureDomain'}
         primary: {type: string, description: The only datacenter that holds voters; missing if all may.}
         standby_sites:
@@ -43959,7 +43971,8 @@ components:
       enum: [reader, writer, admin, operator]
     AccessMode:
       type: string
-      description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse.'
+      description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies
+        and reports `enforced` to all but its own user and root.'
       enum: [open, observe, enforced]
     Login:
       type: object
@@ -44211,6 +44224,15 @@ components:
         requests_per_s: {type: integer, format: int32, description: 'Requests a second, on each node.', minimum: 1, maximum: 1000000000}
         concurrent_queries: {type: integer, format: int32, description: 'Queries that run or wait, on each node.', minimum: 1,
           maximum: 1000000000}
+        remove:
+          type: array
+          description: The limits to remove.
+          maxItems: 4
+          items: {$ref: '#/components/schemas/QuotaLimitName'}
+    QuotaLimitName:
+      type: string
+      description: The name of a limit of a quota.
+      enum: [stored_bytes, collections, requests_per_s, concurrent_queries]
     QuotaLimits:
       type: object
       description: The limits of a namespace. What is absent is not limited.
@@ -44554,7 +44576,7 @@ components:
       required: [restore_id, state, chunks, indexed, notes]
       properties:
         restore_id: {type: string, description: The same for the same plan.}
-        job_id: {type: string, description: Its job; missing until all nodes have release 0.6.}
+        job_id: {type: string, description: Its job.}
         state:
           type: string
           enum: [loading, indexing, done]
