@@ -141,5 +141,7 @@ def _dump(client: httpx.Client) -> dict[str, Any]:
             }
             if collection["model"] == "timeseries":
                 query = {"namespace": namespace["name"], "collection": collection["name"], "unit": "ns"}
-                found[f"{path}/points"] = send(client, "POST", "/timeseries/query", query)["series"]
+                series = send(client, "POST", "/timeseries/query", query)["series"]
+                # Releases before 0.8 omit it, and `time_ns` has the same digits.
+                found[f"{path}/points"] = [{**one, "time_fraction": None} for one in series]
     return found

@@ -223,6 +223,8 @@ def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_pat
         cluster.whole()
 
         is_whole(cluster, cluster.nodes[1], stored)
+        if release == previous.RELEASES[-1]:  # only this one can be returned to
+            until(lambda: cluster.admin("upgrade", "finalize").returncode == 0, "the upgrade to be finalized")
         if release != previous.FIRST:
             stored_models.is_whole(cluster.nodes[1])
         _all_go_by_newest_rules(cluster)

@@ -164,15 +164,17 @@ def test_the_job_of_a_query_has_neither_its_text_nor_its_message(db: ThemisClien
     assert "there is no job" in jobs("wait", "absent", code=1)
 
 
-@pytest.mark.parametrize("rows", [3, 10_100])
-def test_a_failed_query_warns_only_of_writes_that_stay(db: ThemisClient, jobs: Jobs, rows: int) -> None:
-    name = f"failing{rows}"
+@pytest.mark.parametrize(("rows", "in_batches"), [(3, False), (10_100, False), (10_100, True)])
+def test_a_failed_query_warns_only_of_writes_that_stay(
+    db: ThemisClient, jobs: Jobs, rows: int, in_batches: bool
+) -> None:
+    name = f"failing{rows}{in_batches}"
     db.put("document", name, "first", {})
     query = f"FOR n IN 1..{rows} INSERT {{_key: n < {rows} ? TO_STRING(n) : 'first'}} INTO {name}"
 
-    error = jobs("wait", db.start_query(query).query_id, code=1)["error"]
+    error = jobs("wait", db.with_options(in_batches=in_batches).start_query(query).query_id, code=1)["error"]
 
-    assert ("not rolled back" in error) == (db.query(f"RETURN LENGTH({name})") != [1]) == (rows > 3)
+    assert ("not rolled back" in error) == (db.query(f"RETURN LENGTH({name})") != [1]) == in_batches
 
 
 @pytest.mark.slow
