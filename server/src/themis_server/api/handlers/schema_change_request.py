@@ -205,10 +205,9 @@ class RequestParser:
         )
 
     async def _try_schema(self, namespace: str, raw: bytes) -> SchemaRecord | None:
-        parsed = None
         with Omissions(is_lenient=True).optional("", "", "schema", ""):
-            parsed = await self._schemas.parse(namespace, raw)
-        return parsed
+            return await self._schemas.parse(namespace, raw)
+        return None
 
 
 def _parts_of(parts: _SchemaParts, member: str) -> Iterator[_Part]:
