@@ -1173,8 +1173,8 @@ errors:
     status: 503
     title: Snapshot lost
     meaning: The snapshot that a request or a cursor was reading no longer exists. Rows already returned belong to it.
-    cause: A node that kept part of the snapshot restarted or is unreachable.
-    remedy: Run the query or the read again, which takes a new snapshot. A cursor cannot continue.
+    cause: A node that kept part of the snapshot restarted or is unreachable, or a large transaction was being applied to the collection when the snapshot was taken.
+    remedy: Run the query or the read again, which takes a new snapshot. A cursor cannot continue. A read-only transaction must start over, so there the error is not retryable.
     retryable: "yes"
     example:
       detail: "The snapshot is lost: node node-3, which keeps part of it, is down; start the read again."

@@ -45,7 +45,7 @@ class ThemisServerError(Exception):
         code: the error code in spec/errors.yaml.
         detail: one human-readable sentence about this occurrence; no secrets, no document contents.
         fields: extra members of the problem document (`parameter`, `pointer`, `position`, `limit`, `version`,
-            `owner`, `epoch`, `retry_after_s`, `allowed`, `expected`).
+            `owner`, `epoch`, `retry_after_s`, `allowed`, `expected`, and `retryable` to override the code's).
     """
 
     __slots__ = ("code", "detail", "fields", "replayed")

@@ -6,11 +6,13 @@ import json
 import os
 import re
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
 from server.tests.cluster.harness import ADMIN, Cluster, join_token, load, newcomer, until, urn
+from themis import ThemisClient
 from tools.cluster import process
 
 DOCUMENTS = {urn(number): {"number": number, "text": "x" * 400} for number in range(1500)}
@@ -120,3 +122,25 @@ def test_removed_shards_are_deleted_on_every_node(tmp_path: Path) -> None:
         run(cluster, "remove-shard shard_004")
         cluster.start(cluster.node("node-3"))
         until(lambda: not hosts("shard_004"), "the founder to delete its replica")
+
+
+@pytest.mark.timeout(300)
+def test_large_statements_stay_whole_while_their_shards_split(tmp_path: Path) -> None:
+    rounds = "FOR p IN parts COLLECT round = p.round WITH COUNT INTO n RETURN [round, n]"
+    with (
+        Cluster.formed(tmp_path, shards=2) as cluster,
+        ThemisClient([cluster.nodes[0].endpoint], timeout=120) as writer,
+        ThemisClient([cluster.nodes[1].endpoint], timeout=120) as reader,
+        ThreadPoolExecutor() as pool,
+    ):
+        writer.query("FOR n IN 1..12000 INSERT {round: 0} INTO parts")
+        splits = pool.submit(lambda: [run(cluster, f"split-shard shard_00{n} --wait") for n in (1, 2)])
+        seen = pool.submit(lambda: [reader.query(rounds) for _ in iter(splits.done, True)])
+        written = 0
+        while not splits.done():
+            writer.query("FOR p IN parts UPDATE p WITH {round: p.round + 1} IN parts")
+            written += 1
+
+        assert len(splits.result()) + 2 == len(key_counts(cluster))
+        assert {count for groups in seen.result() for _, count in groups} == {12000}
+        assert reader.query(rounds) == [[written, 12000]]

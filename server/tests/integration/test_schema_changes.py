@@ -216,7 +216,8 @@ def test_an_older_snapshot_sees_no_part_of_a_load(db: ThemisClient) -> None:
         assert transaction.query("RETURN LENGTH(other)") == [1]
         fill(db, begun, {"notes": rows_of(2)})
         assert ended(db, commit(db, begun, table("notes"))).state == "done"
-        assert error_of(lambda: transaction.query("RETURN LENGTH(notes)")).code == "snapshot_lost"
+        error = error_of(lambda: transaction.query("RETURN LENGTH(notes)"))
+        assert (error.code, error.retryable) == ("snapshot_lost", False)
 
 
 def test_system_collections_are_neither_dropped_nor_replaced(db: ThemisClient) -> None:

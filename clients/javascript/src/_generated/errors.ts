@@ -755,7 +755,8 @@ export const ErrorCode = {
    * Rows already returned belong to it.
    *
    * Remedy: Run the query or the read again, which takes a new snapshot. A
-   * cursor cannot continue.
+   * cursor cannot continue. A read-only transaction must start over, so there
+   * the error is not retryable.
    */
   SNAPSHOT_LOST: "snapshot_lost",
   /**

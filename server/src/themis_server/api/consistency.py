@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import AsyncIterator, Mapping
+from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from typing import Final
 
 from themis_server.api.call import Call, QueryValue
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.gateway.request.provenance import Provenance, ServedBy
 from themis_server.gateway.snapshots.pinned import PinnedSnapshots
 from themis_server.gateway.transactions.tokens import decode_snapshot
-from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, SnapshotRef
 
 MAX_LAG_MS_DEFAULT: Final = 5000
 
@@ -49,10 +50,24 @@ def consistency_of(call: Call, query: Mapping[str, QueryValue]) -> Consistency:
     return Consistency(level_of(str(level)), max_lag_ms, {} if token is None else session.parse(token))
 
 
-async def in_transaction(call: Call, requested: Consistency, snapshots: PinnedSnapshots) -> Consistency:
-    """Return the consistency of the read-only transaction that a call names, if any; else `requested`."""
-    token = call.header_list(_TRANSACTION_HEADER)
-    return requested if token is None else await snapshots.use(decode_snapshot(token, _TRANSACTION_HEADER))
+def in_transaction(
+    call: Call, requested: Consistency, snapshots: PinnedSnapshots
+) -> AbstractAsyncContextManager[Consistency]:
+    """Provide the consistency of the read-only transaction that a call names, if any; else `requested`."""
+    if (token := call.header_list(_TRANSACTION_HEADER)) is None:
+        return nullcontext(requested)
+    return in_snapshot(decode_snapshot(token, _TRANSACTION_HEADER), snapshots)
+
+
+@asynccontextmanager
+async def in_snapshot(ref: SnapshotRef, snapshots: PinnedSnapshots) -> AsyncIterator[Consistency]:
+    """Provide the consistency of a snapshot that a request names. Once that is lost, a retry would fail again."""
+    try:
+        yield await snapshots.use(ref)
+    except ThemisServerError as error:
+        if error.code != ErrorCode.SNAPSHOT_LOST:
+            raise
+        raise ThemisServerError(error.code, error.detail, retryable=False) from None
 
 
 def with_table_epoch(head: str, table_epoch: int) -> str:

@@ -122,7 +122,7 @@ class Copier:
         """Complete a copy that has all its entities; yield after each load."""
         if original.record.model == SERIES_MODEL:
             # Compaction rewrites rows, so they need a snapshot, and have no cursor that would outlast it.
-            async with self._gateway.snapshots.open() as snapshot:
+            async with self._gateway.snapshots.open([original.id]) as snapshot:
                 async for chunk in point_chunks(snapshot, original.id):
                     with self._loading(copy) as (handle, key):
                         await self._loader.load(handle, key, (), (), chunk.points)

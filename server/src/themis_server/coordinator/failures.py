@@ -46,9 +46,17 @@ class FracturedRead(Exception):
     """An attempt of a query has had no effect, because it saw a part of a transaction or might have."""
 
     def __init__(
-        self, reads: ReadSession, took_s: float = 0.0, *, is_certain_to_recur: bool = False, has_searched: bool = False
+        self,
+        reads: ReadSession,
+        took_s: float = 0.0,
+        *,
+        is_certain_to_recur: bool = False,
+        has_searched: bool = False,
+        awaited: frozenset[int] = frozenset(),
     ) -> None:
         super().__init__()
+        self.awaited = awaited
+        """See `QueryRequest.awaited`."""
         self.reads = reads
         self.took_s = took_s
         self.has_searched = has_searched

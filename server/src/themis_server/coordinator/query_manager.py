@@ -368,7 +368,7 @@ class QueryManager:
             snapshots = snapshots.implicit()
         else:
             self._require_snapshot_share(self.access.tenant_of(request.principal, request.namespace))
-        lease = await snapshots.acquire()
+        lease = await snapshots.acquire(request.awaited)
         if self.is_closing:
             lease.release()
             raise shutting_down()
@@ -612,7 +612,11 @@ class QueryManager:
 def _fracture_of(query: RunningQuery) -> failures.FracturedRead:
     data = query.data
     return failures.FracturedRead(
-        data.reads, query.execution_s, is_certain_to_recur=data.has_unbounded_reads, has_searched=data.has_searched
+        data.reads,
+        query.execution_s,
+        is_certain_to_recur=data.has_unbounded_reads,
+        has_searched=data.has_searched,
+        awaited=data.awaited,
     )
 
 

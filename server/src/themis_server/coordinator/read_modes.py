@@ -67,6 +67,8 @@ class ReadModes:
 
     def after(self, request: QueryRequest, fracture: FracturedRead) -> QueryRequest:
         """Return the request for the next attempt; raises `ThemisServerError` if a fragment has had its last."""
+        if not fracture.awaited.issubset(request.awaited):
+            return replace(request, awaited=tuple(fracture.awaited.union(request.awaited)))
         if request.fragment_shards:  # a snapshot of its own would have no stamps to compare with the others
             if request.fractures == _ATTEMPTS_MAX:
                 raise fractured()

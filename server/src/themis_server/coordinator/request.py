@@ -64,6 +64,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     read_mode: ReadMode = ReadMode.OPTIMISTIC
     fractures: int = 0
     """How many of its attempts have ended as a `FracturedRead`."""
+    awaited: tuple[int, ...] = ()
+    """The collections in which it waits for large transactions, because an attempt has met one."""
     is_stamped: bool = False
     """For a fragment, whether its batches carry the stamps of its reads."""
     fragment_shards: tuple[int, ...] = ()

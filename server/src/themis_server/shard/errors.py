@@ -33,6 +33,8 @@ class Reason(StrEnum):
     """The replica's files are damaged."""
     DISK_FULL = "disk_full"
     """The node accepts no writes and will soon give up leadership. Not sent: derived from the error code."""
+    APPLYING = "applying"
+    """A large transaction is being applied to the data. Any replica would wait for it."""
 
 
 _CODES = {
@@ -44,6 +46,7 @@ _CODES = {
     Reason.UNSEEN: ErrorCode.SESSION_NOT_REACHED,
     Reason.DAMAGED: ErrorCode.DATA_DAMAGED,
     Reason.DISK_FULL: ErrorCode.DISK_FULL,
+    Reason.APPLYING: ErrorCode.LOCK_TIMEOUT,
 }
 
 
@@ -72,6 +75,12 @@ class ResponseLost(Exception):
 def unreachable(node_id: str, cause: object) -> Rejected:
     """Return the rejection for a node that could not be reached."""
     return Rejected(Reason.UNREACHABLE, f"node {node_id} cannot be reached ({cause})", retry_after_s=1)
+
+
+def still_applying() -> Rejected:
+    """Return the rejection of a read that has waited for a large transaction."""
+    detail = "the time ran out while a large transaction was applied to the data; nothing was written, so retry"
+    return Rejected(Reason.APPLYING, detail, retry_after_s=1)
 
 
 def damaged(shard_id: str) -> Rejected:

@@ -355,6 +355,8 @@ class LocalHost:
                     make_reader(replica, part),
                     ReadRequirement(level, max_lag_ms, part.version, *_footprint(part), since, _is_stamped(part)),
                 )
+                if replica.view.intents:
+                    need = need._replace(large=_awaited_large(part))
                 if term := request.terms.get(part.group):
                     done = replica.read_for_voter(read_storage, need, request.caller, term)
                 else:
@@ -411,7 +413,9 @@ class LocalHost:
             if at and at % _PARTS_AT_ONCE == 0:
                 await asyncio.sleep(0)
             try:
-                results.append(to_result(*self._snapshots.read(request.snapshot, part.group, partial(read, part))))
+                scanned, _ = _footprint(part)
+                found = self._snapshots.read(request.snapshot, part.group, partial(read, part), scanned or ())
+                results.append(to_result(*found))
             except ThemisServerError as error:
                 results.append(Failure.of(error))
         return results
@@ -525,6 +529,13 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
     return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""
+
+
+def _awaited_large(part: _ReadingPart) -> Sequence[int] | None:
+    """Return `ReadRequirement.large` for a part."""
+    if isinstance(part, FeedPart) and part.log_range is not None:
+        return part.log_range.logs
+    return part.large if isinstance(part, CountPart) else None
 
 
 def _is_stamped(part: _ReadingPart) -> bool:

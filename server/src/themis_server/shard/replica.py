@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import copy
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import Final, NamedTuple, TypeVar
 
@@ -29,7 +29,7 @@ from themis_server.shard.consistency.read_guard import (
     role_of,
     stamp_of,
 )
-from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.errors import Reason, Rejected, damaged, still_applying
 from themis_server.shard.proposals.lock_queue import LockQueue
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
@@ -54,6 +54,7 @@ from themis_server.statemachine.command import (
     WrongShard,
     encode_command,
 )
+from themis_server.statemachine.intents import Intent
 from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
@@ -71,8 +72,8 @@ BARRIER_WAIT_S: Final = 0.25
 """How long a read that another replica could also serve waits for a read barrier here."""
 INTENT_WAIT_S: Final = 5.0
 """How long a read waits for write intents: enough for an election in a transaction's home shard, and its recovery."""
-_LARGE_INTENT_WAIT_S: Final = 60.0
-"""The same for a large one, which is applied in pieces. The request's own time limit usually comes first."""
+_LARGE_INTENT_WAIT_S: Final = 0.5
+"""The same for a large one. It is below the dispatcher's first timeout, which asks again while the request has time."""
 _CUTOVER_WAIT_S: Final = 0.4
 """Together with a wait for locks it is below the dispatcher's first timeout, so a caller gets a definite answer."""
 
@@ -135,6 +136,8 @@ class Replica:
         self.now_s = clock.monotonic_s
         self.raft_id = raft_id
         self._pinned: ShardOwnership | None = None
+        self.unsettled: Sequence[Intent] = ()
+        """In a view: the large intents that are committed in it."""
         self._lock_queue = LockQueue(shard_id, view, pending.applied, clock)
         self._voter = ReadOnlyVoter(group, engine, view)
         self._prefixes: dict[int, bytes] = {}
@@ -373,11 +376,14 @@ class Replica:
             if resolved.result():
                 barrier.set_result(None)
             else:
-                _fail(barrier, lock_timeout(self.shard_id))
+                _fail(barrier, still_applying() if is_large else lock_timeout(self.shard_id))
+
+        def is_free() -> bool:
+            left = [one for one in view.intents if one.version in blocking]
+            return not (left and blocking_intents(left, need) if is_large else left)
 
         is_large = any([one.is_large and one.version in blocking for one in view.intents])
-        wait_s = _LARGE_INTENT_WAIT_S if is_large else INTENT_WAIT_S
-        resolved = self.applied.watch(lambda: all(one.version not in blocking for one in view.intents), wait_s)
+        resolved = self.applied.watch(is_free, _LARGE_INTENT_WAIT_S if is_large else INTENT_WAIT_S)
         resolved.add_done_callback(finish)
         barrier.add_done_callback(lambda _: resolved.cancel())
 
@@ -521,21 +527,34 @@ class Replica:
 
     def get(self, collection: int, uuid: bytes) -> bytes | None:
         """Return the stored form of an entity (see storage.values), or None."""
+        if (self.view.intents or self.unsettled) and self._staging(b""):
+            return self.multi_get(collection.to_bytes(_COLLECTION_BYTES) + uuid)[0]
         return self.engine.get((self._prefixes.get(collection) or self.key_prefix(collection)) + uuid)
 
     def multi_get(self, entity_keys: bytes, staged_by: bytes = b"") -> list[bytes | None]:
         """Return the stored forms of many entities, each given by 4 bytes of collection and 16 of uuid.
 
-        They include the writes of the large transaction `staged_by`.
+        They include the staged writes of the large transaction `staged_by`, and of those that are committed.
         """
         before, starts = self._before_collection, range(0, len(entity_keys), ENTITY_KEY_BYTES)
-        found = self.engine.multi_get([before + entity_keys[at : at + ENTITY_KEY_BYTES] for at in starts])
-        for intent in self.view.intents if staged_by else ():
-            if intent.is_large and intent.transaction == staged_by:
+        staged = []
+        for intent in self._staging(staged_by) if self.view.intents or self.unsettled else ():
+            # First, because the rows are deleted once they are all in place.
+            if written := {number.to_bytes(4) for number in intent.collections if not self.is_dropped(number)}:
                 prefix, _ = keys.staged_rows_range(self.group, intent.version)
-                rows = self.engine.multi_get([prefix + entity_keys[at : at + ENTITY_KEY_BYTES] for at in starts])
-                return list(as_staged(rows, found))
+                wanted = [at for at in starts if entity_keys[at : at + _COLLECTION_BYTES] in written]
+                rows = self.engine.multi_get([prefix + entity_keys[at : at + ENTITY_KEY_BYTES] for at in wanted])
+                staged.append(dict(zip(wanted, rows, strict=True)))
+        found = self.engine.multi_get([before + entity_keys[at : at + ENTITY_KEY_BYTES] for at in starts])
+        for by_start in staged:
+            found = list(as_staged(map(by_start.get, starts), found))
         return found
+
+    def _staging(self, staged_by: bytes) -> Sequence[Intent]:
+        """Return the intents whose rows a read by key shows. No two write the same entity."""
+        if self._pinned is not None:
+            return self.unsettled
+        return [one for one in self.view.intents if one.is_applying or (one.is_large and one.transaction == staged_by)]
 
     def key_prefix(self, collection: int) -> bytes:
         """Return the key prefix of a collection's entities in this shard.

@@ -92,7 +92,9 @@ class Intent(NamedTuple):
     is_large: bool = False
     """Whether its writes and locks are `staged_rows`, and so neither in `locks` nor in `written`."""
     is_sealed: bool = False
-    """Whether it is large, and may be committed or even applied in part. All reads of its `collections` then wait."""
+    """Whether it is large, and may be committed or even applied in part. Reads of its `collections` then wait."""
+    is_applying: bool = False
+    """Whether it is applied in part, and so known to be committed. Reads by key then take its staged rows."""
     checked: frozenset[int] = frozenset()
     """The collections in which a large one has only locks."""
     first_append: int = 0
@@ -109,7 +111,7 @@ class Intent(NamedTuple):
         return self.first_append or self.version
 
     def may_write(self, entity_keys: Iterable[bytes]) -> bool:
-        """Whether a read of some entities must wait for it."""
+        """Whether it may change some entities."""
         if self.is_sealed:
             return any(int.from_bytes(key[:4]) in self.collections for key in entity_keys)
         return not self.written.isdisjoint(entity_keys)
@@ -196,6 +198,7 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
             appends=bool(large.first_append),
             is_large=True,
             is_sealed=large.is_sealed,
+            is_applying=bool(large.applied),
             checked=large.checked,
             first_append=large.first_append,
         )

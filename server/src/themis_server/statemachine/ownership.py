@@ -87,6 +87,12 @@ class OwnedRanges:
             return WrongShard(self.current.epoch)
         return Fenced(self._phase) if ranges_since > self.current.epoch or self._phase == Phase.SEALED else None
 
+    def join_rejection(self, table_epoch: int) -> WrongShard | Fenced | None:
+        """Like `rejection`, for a large transaction, which may lock all the keys that its table gives the shard."""
+        if table_epoch < self.current.record.epoch:
+            return WrongShard(self.current.record.epoch)
+        return Fenced(self._phase) if self._phase == Phase.SEALED else None
+
     def is_draining(self, placed: Sequence[PlacementKey] | None) -> bool:
         """Whether no new lock may be granted on some keys; None stands for all."""
         return self._phase == Phase.DRAINING and (placed is None or self._is_moving(placed))

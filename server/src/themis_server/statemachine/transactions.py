@@ -192,6 +192,8 @@ class Participant:
         earlier = None if intent is None else intents.load_intent(overlay, self._shard, intent.version)
         if intent is not None and earlier is not None and command.step <= earlier.step:  # a duplicate
             return self._prepared(intent.version, earlier, ())
+        if intent is None and (misrouted := self._owned.join_rejection(command.write_set.table_epoch)):
+            return misrouted
         if (rejection := self._rejection(command, (), overlay)) is not None:
             return rejection
         large = LargeIntent() if earlier is None or earlier.large is None else earlier.large
@@ -246,7 +248,7 @@ class Participant:
                 # Only a shard that has lost the end of its log lacks the seal of a committed one.
                 is_committed = intent.is_sealed and intent.version in command.committed
                 if is_committed and self._apply_piece(intent, command, proposed, overlay):
-                    unfinished = intent
+                    unfinished = intent._replace(is_applying=True)
                     continue
                 self._rows(intent, overlay).delete()
             elif intent.version in command.committed:
@@ -258,9 +260,8 @@ class Participant:
             overlay.delete(keys.intent(self._shard, intent.version))
             self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
-        self.intents = tuple(
-            [one for one in self.intents if one.transaction != command.transaction or one is unfinished]
-        )
+        others = [one for one in self.intents if one.transaction != command.transaction]
+        self.intents = tuple(others if unfinished is None else sorted([*others, unfinished], key=_version))
         return StepResult(StepStatus.DONE if unfinished is None else StepStatus.PENDING, self._state.last_version)
 
     def _apply_piece(self, intent: Intent, command: Resolve, proposed: int, overlay: Overlay) -> bool:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from itertools import chain, cycle, groupby
 from typing import Any
 
 import httpx
@@ -67,6 +69,36 @@ def test_a_kill_leaves_all_or_nothing(cluster: Cluster, victim: int, is_committe
     assert after == before + 1 if is_committed or is_acknowledged else after in (before, before + 1)
     assert _rows(cluster, reader, f"FOR p IN parts FILTER p.serial == {after + 1} RETURN p._key") == ["1"]
     until(lambda: _rows(cluster, reader, "UPDATE '1' WITH {seen: true} IN parts") == [], "released locks", 60)
+
+
+@pytest.mark.usefixtures("parts")
+def test_every_kind_of_read_is_whole_and_succeeds_meanwhile(cluster: Cluster) -> None:
+    cluster.whole()
+    [[before, _]] = _rows(cluster, cluster.nodes[0], COUNT) or []
+    keys = [str(n) for n in range(1, ROWS, ROWS // 20)]
+
+    def in_transaction(db: ThemisClient) -> list[int]:
+        return db.run_transaction(lambda tx: [tx.query(SAMPLE)[0], tx.query(COUNT)[0][0]], read_only=True)
+
+    reads = [
+        lambda db: [part["round"] for part in db.collection("parts").get_many(keys)],
+        lambda db: db.query(SAMPLE),
+        lambda db: [number for number, _ in db.query(COUNT)],
+        lambda db: [number for number, _ in db.with_options(consistency="snapshot").query(COUNT)],
+        lambda db: db.query("FOR p IN parts FILTER p.serial >= 100 && p.serial < 400 RETURN p.round"),
+        lambda db: db.query("FOR o IN owners FOR p IN parts FILTER p.owner == o._key RETURN DISTINCT p.round"),
+        in_transaction,
+    ]
+
+    def rounds(read: Callable[[ThemisClient], list[int]], node: NodeState) -> list[list[int]]:
+        with ThemisClient([node.endpoint], timeout=120) as db:
+            return [sorted(set(read(db))) for _ in chain(iter(statement.done, True), ["afterwards"])]
+
+    with ThreadPoolExecutor(len(reads) + 1) as pool:
+        statement = pool.submit(_rows, cluster, cluster.nodes[0], ADVANCE)
+        for seen in list(pool.map(rounds, reads, cycle(cluster.nodes))):
+            assert [found for found, _ in groupby(seen)] in ([[before], [before + 1]], [[before + 1]])
+    assert statement.result() == []
 
 
 def _entries(cluster: Cluster, node: NodeState) -> float:

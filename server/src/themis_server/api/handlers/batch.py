@@ -52,10 +52,14 @@ class BatchHandlers:
         request = decode_body(_get_decoder, await call.body(), strict=self._rules.strict)
         self._check_count(request.urns)
         call.use_urns(request.urns)
-        consistency = await in_transaction(call, consistency, self._pinned)
-        async with self._snapshots.for_reads(consistency) as consistency:
+        async with (
+            in_transaction(call, consistency, self._pinned) as requested,
+            self._snapshots.for_reads(requested) as consistency,
+        ):
             results, sources = await self._atomic_reads.read(
-                consistency, lambda level: self._batches.read(self._context(level, call.principal), request.urns)
+                consistency,
+                lambda level: self._batches.read(self._context(level, call.principal), request.urns),
+                is_by_key=True,
             )
         parts: list[bytes] = []
         size = 0

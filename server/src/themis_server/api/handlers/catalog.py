@@ -35,7 +35,7 @@ from themis_server.metadata.catalog.records import (
     NamespaceOptions,
     NamespaceRecord,
 )
-from themis_server.shard.consistency.read_guard import STRONG, Consistency
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.storage import values
 from themis_server.storage.placement import slot_text
 
@@ -301,7 +301,9 @@ class CatalogHandlers:
         async def read(consistency: Consistency) -> tuple[dict[str, int], Provenance]:
             return await self._listing.count(await self._resolve(call, consistency))
 
-        async with self._gateway.snapshots.for_reads(consistency_of(call, call.query())) as requested:
+        requested = consistency_of(call, call.query())
+        scanned = [(await self._resolve(call)).collection.id] if requested.level == Level.SNAPSHOT else []
+        async with self._gateway.snapshots.for_reads(requested, scanned) as requested:
             counts, sources = await self._gateway.atomic_reads.read(requested, read)
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
         body = models.CollectionCount(count=sum(counts.values()), shards=shards)
@@ -324,8 +326,8 @@ class CatalogHandlers:
             found = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
             return found, found[2].provenance
 
-        requested = await in_transaction(call, consistency_of(call, query), self._gateway.pinned_snapshots)
-        (collection, scope, page), _ = await self._gateway.atomic_reads.read(requested, read_at)
+        async with in_transaction(call, consistency_of(call, query), self._gateway.pinned_snapshots) as requested:
+            (collection, scope, page), _ = await self._gateway.atomic_reads.read(requested, read_at)
         prefix = collection.prefix.text
         include = str(query["include"])
         items = [_listed_entity(prefix + uuid_from_bytes(uuid), stored, include) for uuid, stored in page.entities]

@@ -283,7 +283,7 @@ class IndexHandlers:
     async def _verify_claims(self, collection: Collection, index: IndexRecord) -> models.IndexClaims | None:
         if index.uniqueness != Uniqueness.HOLDS:
             return None
-        async with self._gateway.snapshots.open() as snapshot:
+        async with self._gateway.snapshots.open([collection.id, *collection.hidden_ids]) as snapshot:
             found = await verify_claims(snapshot, IndexClaims(collection, index))
         urns = [f"{collection.prefix.text}{uuid_from_bytes(uuid)}" for uuid in found.uuids]
         return models.IndexClaims(values=found.values, lacking=found.lacking, surplus=found.surplus, urns=urns)
@@ -291,7 +291,7 @@ class IndexHandlers:
     async def _verify_copies(self, collection: Collection, index: IndexRecord) -> models.IndexCopies | None:
         if index.copy_state != CopyState.READY:
             return None
-        async with self._gateway.snapshots.open() as snapshot:
+        async with self._gateway.snapshots.open([collection.id, *collection.hidden_ids]) as snapshot:
             found = await verify_copies(snapshot, collection, index)
         # A copy is found only through its entry in the local index of the copies.
         entries = list(filter(None, (await self._verifier.verify(index.copies, index.number)).values()))

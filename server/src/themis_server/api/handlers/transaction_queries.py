@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from themis_server._generated.models import TransactionOperation
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, decode_body
+from themis_server.api.consistency import in_snapshot
 from themis_server.api.handlers.documents import DocumentHandlers
 from themis_server.api.handlers.query import QueryHandlers
 from themis_server.api.query_requests import QueryRequestParser, batches_refused
@@ -98,8 +99,8 @@ class TransactionQueryHandlers:
         if body.operations or body.write_set or body.write:
             detail = "a read-only transaction cannot write; begin one without read_only"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/write" if body.write else "/operations")
-        consistency = await self._gateway.pinned_snapshots.use(token.snapshot)
-        return await respond(call, raw, replace(request, consistency=consistency, use_cache=False))
+        async with in_snapshot(token.snapshot, self._gateway.pinned_snapshots) as consistency:
+            return await respond(call, raw, replace(request, consistency=consistency, use_cache=False))
 
     async def _parse(self, call: Call, body: _Body) -> tuple[QueryRequest, _Responder]:
         given = [member for member in ("statement", "read", "write") if getattr(body, member)]

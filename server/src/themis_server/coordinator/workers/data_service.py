@@ -194,8 +194,9 @@ class QueryDataService:
         """Whether its worker has a snapshot with whole transactions."""
         self._lacks_view = False
         """Whether it `reads_one_state`, but failing storage allows it neither a view nor a snapshot."""
-        self._found: set[int] = set()
+        self._found = set(request.awaited)
         """The collections that it has resolved, with their claims and copies."""
+        self._has_met_large = False
         reads.start_over()
         reads.reads_several = self.reads_whole
         self._needs_one_state = request.needs_one_state and not request.is_snapshot
@@ -297,6 +298,12 @@ class QueryDataService:
         """Whether it waits for the build of a file that later queries will use."""
         return self.columns.is_building or self._awaits_index
 
+    @property
+    def awaited(self) -> frozenset[int]:
+        """Its collections, if a large transaction has been applied to one of them meanwhile; otherwise none."""
+        has_met = self._has_met_large or self.reads.meets_large_transaction(self._found)
+        return frozenset(self._found if has_met else ())
+
     def routing(self, pattern: AccessPattern) -> MeasuredRouting:
         """Return the routing of the query so far."""
         return measure(pattern, self.reads)
@@ -378,7 +385,7 @@ class QueryDataService:
             found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
             self._note_read(found.namespace)
             self.reads.note_resolved(found.id)
-            self._found.update([found.id, *found.hidden_ids])
+            self._note_found({found.id, *found.hidden_ids})
             if not self.reads_one_state or slot_of(found.id) != self.slot:
                 self.leave_view(f"{found.name} is in other shards")
             found = found._replace(name=request.name)  # it may have been renamed since the query bound it
@@ -390,6 +397,15 @@ class QueryDataService:
             if error.code not in _ABSENT or name in self.reads.bindings.ids:
                 raise
             return None
+
+    def _note_found(self, ids: set[int]) -> None:
+        """Raises `ThemisServerError` if its snapshot cannot serve them, while it can still start again."""
+        self._found |= ids
+        self._has_met_large |= self.reads.meets_large_transaction(ids)
+        lease = self.lease or self._fallback.lease
+        if lease is not None and not lease.snapshot.unsettled.isdisjoint(ids) and not self.wrote:
+            self._has_met_large = self.is_fractured = True
+            raise failures.fractured()
 
     async def _list(self, request: ListCollections) -> list[Collection]:
         try:
@@ -449,8 +465,7 @@ class QueryDataService:
         local_state = self._services.local_state
         local_state.flush_if_large()
         self._index_marks = self._services.search_indexes.marks()
-        large = None if self._stamps_all else self._found
-        await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s, large)
+        await self.reads.await_local_barriers(local_state, self.shards, self._services.timeout_s, self._found)
         await self.columns.prepare_snapshot()
         return self._snapshot_info()
 
@@ -501,7 +516,7 @@ class QueryDataService:
             self._lacks_view = True
             return None
         try:
-            await self._fallback.open(self._namespace)
+            await self._fallback.open(self._namespace, self._found)
         except ThemisServerError:
             if not (self._has_storage_fault and may_validate) or self._needs_one_state:
                 raise

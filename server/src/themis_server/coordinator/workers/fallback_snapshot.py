@@ -6,7 +6,7 @@ as the last resort of a query that writes and keeps meeting parts of transaction
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.lookups.probe_session import run_probes
@@ -23,16 +23,16 @@ class FallbackSnapshot:
         self._slot = None if has_all_shards else live.slot
         self._gateway = gateway
         self._live = self._current = live
-        self._lease: Lease | None = None
+        self.lease: Lease | None = None
 
-    async def open(self, namespace: str) -> None:
+    async def open(self, namespace: str, scanned: Collection[int]) -> None:
         """Serve the reads of the query's shards from a new snapshot, by its shard map; raises `ThemisServerError`."""
         live = self._live
         self.release()
         known = self._gateway.catalog_sync.catalog.collections.get(namespace, {})
         collections = [one.id for one in known.values()]
-        self._lease = await self._gateway.snapshots.implicit(self._slot, collections).acquire()
-        snapshot = self._lease.snapshot
+        self.lease = await self._gateway.snapshots.implicit(self._slot, collections).acquire(scanned)
+        snapshot = self.lease.snapshot
         live.route_by(snapshot.shard_map)
         live.start_over()
         self._current = self._gateway.read_session(snapshot.consistency, 0, live.context.principal, live.slot)
@@ -41,13 +41,13 @@ class FallbackSnapshot:
     @property
     def lacks_reads(self) -> bool:
         """Whether it is open, and the query also reads other shards. Its own reads have no stamps to compare."""
-        return self._lease is not None and self._slot is not None and not self._live.is_namespace_local
+        return self.lease is not None and self._slot is not None and not self._live.is_namespace_local
 
     def release(self) -> None:
         """Read the latest state again."""
-        if self._lease is not None:
-            self._lease.release()
-        self._lease, self._current = None, self._live
+        if self.lease is not None:
+            self.lease.release()
+        self.lease, self._current = None, self._live
 
     def reads_of(self, collection: int) -> ReadSession:
         """Return the session that reads a collection."""
@@ -55,7 +55,7 @@ class FallbackSnapshot:
 
     async def probe(self, probes: Sequence[Probe], bytes_max: int) -> list[Matches]:
         """Run each probe in the session of its collection."""
-        if self._lease is None:
+        if self.lease is None:
             return await run_probes(self._live, self._gateway.routed, probes, bytes_max)
         by_session: dict[ReadSession, list[Probe]] = {}
         for probe in probes:

@@ -27,7 +27,11 @@ class AtomicReader:
         self._snapshots = snapshots
 
     async def read(
-        self, requested: Consistency, read: Callable[[Consistency], Awaitable[tuple[T, Provenance]]]
+        self,
+        requested: Consistency,
+        read: Callable[[Consistency], Awaitable[tuple[T, Provenance]]],
+        *,
+        is_by_key: bool = False,
     ) -> tuple[T, Provenance]:
         """Return the result of `read`, which may be called several times, also with the consistency of a snapshot."""
         if not is_strong(requested):
@@ -41,5 +45,6 @@ class AtomicReader:
                 return result, provenance
         collections = sorted({collection for stamp in provenance.stamps for collection, _ in stamp.writes})
         slots = set(map(slot_of, collections))
-        async with self._snapshots.implicit(slots.pop() if len(slots) == 1 else None, collections).open() as snapshot:
+        snapshots = self._snapshots.implicit(slots.pop() if len(slots) == 1 else None, collections)
+        async with snapshots.open(() if is_by_key else collections) as snapshot:
             return await read(snapshot.consistency)

@@ -379,16 +379,18 @@ class ReadSession(msgspec.Struct, eq=False):
             return False
         for shard_id, need, intents in read.intents:
             wanted = b"".join([collection.id.to_bytes(4) + uuid for uuid in uuids])
-            blocking = blocking_intents(intents, need._replace(collections=(collection.id,), entity_keys=wanted))
-            if any([one.is_large for one in blocking]):
+            blocking = blocking_intents(intents, need._replace(collections=(collection.id,)))
+            if any([one.is_large for one in blocking]):  # a view shows no staged rows
                 return False
-            if blocking and shard_id not in self._awaited_intents:
+            if shard_id not in self._awaited_intents and blocking_intents(
+                blocking, need._replace(collections=(collection.id,), entity_keys=wanted)
+            ):
                 raise BarrierRequired
         # This node's catalog may not have seen a drop yet.
         return not (self._resolver.may_be_stale and any([one.is_dropped(collection.id) for one in read.guard.replicas]))
 
     async def await_local_barriers(
-        self, local_state: LocalState, shards: Container[int], timeout_s: float, large: Set[int] | None = frozenset()
+        self, local_state: LocalState, shards: Container[int], timeout_s: float, large: Set[int] = frozenset()
     ) -> int:
         """Wait until this node's replicas of some shards are fresh enough to be read; return how many are.
 
@@ -407,6 +409,8 @@ class ReadSession(msgspec.Struct, eq=False):
             and (replica := routing.replicas.by_group.get(place.group)) is not None
             and not routing.has_moved(place)
         ]
+        if large and self.is_strong:  # a barrier would give up on it, and the query would have to read pages
+            await self._await_applied([replica for replica, _ in wanted], large, timeout_s)
         if not self.is_strong:
             timeout_s = min(timeout_s, BARRIER_WAIT_S)
         elif self._synced:
@@ -417,6 +421,15 @@ class ReadSession(msgspec.Struct, eq=False):
             self._awaited_intents.add(served.shard_id)
         self._snapshot = tuple(found)
         return len(found)
+
+    async def _await_applied(self, replicas: Sequence[Replica], collections: Set[int], timeout_s: float) -> None:
+        if sealed := [one for one in replicas if one.view.intents and _is_sealed(one, collections)]:
+            await sealed[0].applied.watch(lambda: not any(_is_sealed(one, collections) for one in sealed), timeout_s)
+
+    def meets_large_transaction(self, collections: Set[int]) -> bool:
+        """Whether this node knows of one that is being applied to some collections."""
+        replicas = self._shards.routing.replicas.by_shard.values()
+        return any([_is_sealed(one, collections) for one in replicas if one.view.intents])
 
     def snapshot_shards(self) -> dict[int, int]:
         """Return those replicas of the last `await_local_barriers` whose state is complete, as `intact_shards` does."""
@@ -577,6 +590,10 @@ class ReadSession(msgspec.Struct, eq=False):
     async def _dropped_error(self, collection: Collection) -> ThemisServerError:
         await self._resolver.await_current()
         return self._resolver.replaced_error(QualifiedName(collection.namespace, collection.name), collection.id)
+
+
+def _is_sealed(replica: Replica, collections: Set[int]) -> bool:
+    return any([one.is_sealed and not one.collections.isdisjoint(collections) for one in replica.view.intents])
 
 
 def _key(found: catalog.Collection) -> tuple[str, ...]:

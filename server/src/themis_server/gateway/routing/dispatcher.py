@@ -7,6 +7,7 @@
 Only the originating node retries. A node that receives a subrequest serves or rejects it, and never forwards it.
 
     rejected   nothing happened: retried until `leader_wait_s` has passed (also a full disk, if another node may lead)
+               or, while a large transaction is applied, until the request's time is up
     lost       no response, or a deposed leader is silent (see `leader_watch`): reads and writes with an idempotency
                key are retried; any other write has an unknown outcome and is never sent twice
     moved      a read that was routed by an older shard map than this node now has ends with stale_epoch, and its caller
@@ -254,7 +255,7 @@ class Dispatcher:
             if self._is_misrouted(job, operation):
                 job.error = ranges_moved(job.place.shard_id, self._routing.topology.table_epoch)
                 continue
-            if job.waits_until_s is None:
+            if job.waits_until_s is None or _awaits_transaction(job.error):
                 job.waits_until_s = now_s + self._limits.leader_wait_s
             if now_s >= min(job.waits_until_s, deadline_s) or self._is_hopeless(job):
                 job.error = self._final_error(job, operation)
@@ -275,7 +276,7 @@ class Dispatcher:
 
     def _final_error(self, job: Job[P, R], operation: Operation[P, R]) -> ThemisServerError:
         error = job.error
-        if operation.snapshot is not None:
+        if operation.snapshot is not None and not _awaits_transaction(error):
             return snapshot_lost(f"node {operation.snapshot.nodes[job.place.group]}, which keeps part of it, is down")
         if job.place.group in self._routing.replicas.quarantined:
             return data_damaged(f"the data of {job.place.shard_id}")
@@ -465,7 +466,7 @@ class Dispatcher:
         if isinstance(error, Rejected):
             if error.reason in (Reason.NOT_LEADER, Reason.BUSY):
                 self._routing.hint(job.place.group, error.leader)
-            if error.reason not in _STALENESS:
+            if error.reason not in (*_STALENESS, Reason.APPLYING):
                 job.avoid = node_id
             job.tried.add(node_id)
             if _is_less_informative(error, job.error):
@@ -479,7 +480,8 @@ class Dispatcher:
         if operation.repeatable:
             # It may have been applied, which is harmless; the retry period starts again.
             job.waits_until_s = None
-            job.error = Rejected(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
+            if not _awaits_transaction(job.error):  # the last attempt of such a read is too short for a response
+                job.error = Rejected(Reason.UNREACHABLE, f"{lost}", retry_after_s=1)
         else:
             job.error = outcome_unknown(f"{lost}; the write may or may not take effect")
 
@@ -492,6 +494,10 @@ def _trace_round(trace: RoutingTrace, by_node: dict[tuple[str, Level], list[Job[
         if jobs[0].place.group
     ]
     return max(sent, default=after)
+
+
+def _awaits_transaction(error: ThemisServerError | None) -> bool:
+    return isinstance(error, Rejected) and error.reason == Reason.APPLYING
 
 
 def _is_less_informative(new: Rejected, old: ThemisServerError | None) -> bool:

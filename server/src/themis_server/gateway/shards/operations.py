@@ -388,10 +388,14 @@ class Shards:
     async def await_intents(self, collections: Sequence[int] = ()) -> None:
         """Wait until every write intent that exists now, in any shard or in those of some collections, is resolved.
 
+        With `collections`, large transactions in others are not waited for.
+
         Raises:
             ThemisServerError: some shards cannot be read, or their intents remain; it names them.
         """
-        require_complete(await self._count_all(CountPart(1, 0, (), awaits_all_intents=True), collections, STRONG))
+        large = tuple(collections) if 0 < len(collections) <= COLLECTIONS_MAX else None
+        part = CountPart(1, 0, (), awaits_all_intents=True, large=large)
+        require_complete(await self._count_all(part, collections, STRONG))
 
     async def move(self, group: int, command: MoveCommand, timeout_s: float) -> MoveResult:
         """Send a command of a range move to a Raft group; raises `ThemisServerError`."""
@@ -447,9 +451,10 @@ class Shards:
         return await self._count_all(part, () if in_all_shards else collections, consistency, timeout_s)
 
     async def leaders(self, places: Sequence[Placement], collections: Sequence[int] = ()) -> dict[int, str]:
-        """Return the node that leads each group, once it has its ranges and has resolved intents in `collections`."""
-        part = CountPart(
-            1, 0, tuple(collections[:COLLECTIONS_MAX]), awaits_all_intents=len(collections) > COLLECTIONS_MAX
+        """Return the node that leads each group, once it has its ranges and intents in `collections` are decided."""
+        is_many = len(collections) > COLLECTIONS_MAX
+        part = (
+            CountPart(1, 0, (), awaits_all_intents=True) if is_many else CountPart(1, 0, tuple(collections), large=())
         )
         jobs = await self._count_in(places, part, STRONG, math.inf)
         return {job.place.group: job.node_id for job, _ in self.responses(jobs)}

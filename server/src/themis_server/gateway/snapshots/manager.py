@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Coroutine, Sequence
+from collections.abc import AsyncIterator, Collection, Coroutine, Sequence
 from contextlib import asynccontextmanager, suppress
 from typing import Any, Final
 
@@ -16,10 +16,9 @@ from themis_server.gateway.snapshots.rounds import Round, notify
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.topology.model import Topology
 from themis_server.metadata.topology.shard_map import ShardMap
-from themis_server.shard.consistency.read_guard import Consistency, Level
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import Release, Renew
-from themis_server.shard.snapshots.intents import LARGE_TRANSACTION
 from themis_server.shard.snapshots.views import VIEW_IDLE_S
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_key
@@ -48,7 +47,7 @@ class Snapshots:
     """Opens snapshots of all shards. Event loop only."""
 
     def __init__(self, router: Router, shards: Shards, *, timeout_s: float) -> None:
-        """A request waits at most `timeout_s` for its snapshot, unless a large transaction is being applied."""
+        """A request waits at most `timeout_s` for its snapshot, apart from the wait for large transactions."""
         self._router = router
         self._shards = shards
         self._timeout_s = timeout_s
@@ -79,29 +78,42 @@ class Snapshots:
         return source
 
     @asynccontextmanager
-    async def open(self) -> AsyncIterator[Snapshot]:
-        """Open a snapshot for the duration of the block, however long that is; raises as `acquire`."""
-        lease = await self.acquire()
+    async def open(self, scanned: Collection[int] | None = None) -> AsyncIterator[Snapshot]:
+        """Open a snapshot for the duration of the block, however long that is; see `acquire`."""
+        lease = await self.acquire(scanned)
         try:
             yield lease.snapshot
         finally:
             lease.release()
 
     @asynccontextmanager
-    async def for_reads(self, requested: Consistency) -> AsyncIterator[Consistency]:
+    async def for_reads(self, requested: Consistency, scanned: Collection[int] = ()) -> AsyncIterator[Consistency]:
         """Yield the consistency to read with: that of a new snapshot if one is requested, else `requested`."""
         if requested.level != Level.SNAPSHOT or requested.snapshot is not None:
             yield requested
             return
-        async with self.open() as snapshot:
+        async with self.open(scanned) as snapshot:
             yield snapshot.consistency
 
-    async def acquire(self) -> Lease:
+    async def acquire(self, scanned: Collection[int] | None = None) -> Lease:
         """Return a snapshot that has every write acknowledged before this call. The caller must release it.
+
+        It waits for large transactions in the `scanned` collections, by default in all. Others may be `unsettled`.
 
         Raises:
             ThemisServerError: a shard is unavailable, or too many snapshots are open.
         """
+        while True:
+            lease = await self._next_lease()
+            unsettled = lease.snapshot.unsettled
+            if not (awaited := unsettled if scanned is None else unsettled.intersection(scanned)):
+                return lease
+            lease.release()
+            for job in await self._shards.count(sorted(awaited), STRONG):
+                if job.error is not None and job.error.code != ErrorCode.LOCK_TIMEOUT:
+                    raise job.error
+
+    async def _next_lease(self) -> Lease:
         waiter: asyncio.Future[Lease] = asyncio.get_running_loop().create_future()
         self._waiting.append(waiter)
         if not self._is_running:
@@ -109,8 +121,6 @@ class Snapshots:
             self._spawn(self._serve_waiting(), "snapshot-rounds")
         try:
             await asyncio.wait([waiter], timeout=self._timeout_s)
-            while not waiter.done() and self._obstacle == LARGE_TRANSACTION:
-                await asyncio.wait([waiter], timeout=self._timeout_s)
         except asyncio.CancelledError:
             if not waiter.cancel() and waiter.exception() is None:
                 waiter.result().release()
@@ -167,9 +177,9 @@ class Snapshots:
             finally:
                 origins = current.origins or len(shards.routing.topology.current.nodes)
                 self._pacer.charge(began_s, now_s(), origins)
-            await current.settle(intents)
+            unsettled = await current.settle(intents)
             self._obstacle = ""
-            snapshot = Snapshot(current.ref, captured, topology, shard_map, shards)
+            snapshot = Snapshot(current.ref, captured, topology, shard_map, shards, unsettled)
             for waiter in waiters:
                 if not waiter.done():
                     waiter.set_result(Lease(snapshot, leases, unused))

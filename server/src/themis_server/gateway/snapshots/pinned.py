@@ -39,7 +39,7 @@ class PinnedSnapshots:
         # An older revision is safe: a change that this node has missed then ends the snapshot, as a later one does.
         await self._catalog_sync.confirm_if_available()
         revision = self._catalog_sync.catalog.revision
-        async with self._snapshots.open() as snapshot:
+        async with self._snapshots.open(scanned=()) as snapshot:
             shared = snapshot.consistency.snapshot
             assert shared is not None
             ref = replace(shared, id=secrets.token_bytes(_ID_BYTES), catalog_revision=revision)

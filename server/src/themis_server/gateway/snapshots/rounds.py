@@ -11,6 +11,7 @@ draining, and no clock is trusted: a node whose hold has expired refuses to capt
 
 The steps of two-phase commit follow each other in the same way. So a cut with a commit record has all intents that it
 covers, resolved or not; a cut with a resolved intent has the commit; and a record is gone only if no intent needs it.
+A committed large intent is visible only to reads by key. Its shard refuses other reads of its collections.
 
 A snapshot is read by the shard map that its round began with, so every view must own exactly the ranges of that map.
 A round that a cutover overtakes is repeated. A source releases its ranges before the target takes a write to them, so
@@ -78,14 +79,17 @@ class Round:
         if any([shard.ranges_since != self._ranges_since[shard.group] for shard in shards]):
             raise Rejected(Reason.STALE_EPOCH, "key ranges are being handed over between shards")
         # A shard is deleted only once it has no commit record.
-        return shards, [intent for result in captured for intent in result.intents if intent.home in self.ref.nodes]
+        intents = [intent for result in captured for intent in result.intents]
+        return shards, [one for one in intents if one.is_applying or one.home in self.ref.nodes]
 
-    async def settle(self, intents: Sequence[OpenIntent]) -> None:
-        """Make the committed ones of the captured intents visible; raises as `capture`."""
-        at_home = self._by_node(intents, lambda intent: intent.home)
+    async def settle(self, intents: Sequence[OpenIntent]) -> frozenset[int]:
+        """Make the committed ones of the captured intents visible; return `Snapshot.unsettled`. Raises as `capture`."""
+        at_home = self._by_node([one for one in intents if not one.is_applying], lambda intent: intent.home)
         found = await self._call_all({node_id: FindCommitted(some) for node_id, some in at_home.items()}, _CALL_S)
-        committed = self._by_node([one for result in found for one in result.intents], lambda intent: intent.group)
-        await self._call_all({node_id: ApplyIntents(some) for node_id, some in committed.items()}, _CALL_S)
+        committed = [one for one in intents if one.is_applying] + [one for result in found for one in result.intents]
+        by_node = self._by_node(committed, lambda intent: intent.group)
+        applied = await self._call_all({node_id: ApplyIntents(some) for node_id, some in by_node.items()}, _CALL_S)
+        return frozenset([number for result in applied for number in result.unsettled])
 
     def _by_node(
         self, intents: Iterable[OpenIntent], group_of: Callable[[OpenIntent], int]

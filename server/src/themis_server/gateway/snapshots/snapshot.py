@@ -39,7 +39,10 @@ class Snapshot:
         topology: Topology,
         shard_map: ShardMap,
         shards: Shards,
+        unsettled: frozenset[int],
     ) -> None:
+        self.unsettled = unsettled
+        """The collections that a large transaction was being applied to. They can be read only by key."""
         self.topology = topology
         self.shard_map = shard_map
         """Which shard has which keys in the snapshot, whatever has moved since."""

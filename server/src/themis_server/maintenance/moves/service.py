@@ -212,6 +212,8 @@ class _Run:
             case Ingest():
                 return await self._service.workers.ingest(self._source, *effect)
             case AwaitSeal():
+                if any([one.is_large for one in self._source.view.intents]):
+                    return False  # other transactions would be held up in vain
                 drain_s = min(_DRAIN_S * self._move.attempt, _DRAIN_MAX_S)
                 return await self._source.await_phase_change(Phase.DRAINING, drain_s)
             case AwaitStandby():

@@ -77,7 +77,7 @@ async def changes_since(
     """Return the documents that were written or deleted since a baseline; None if the events cannot tell."""
     if (await take_baseline(shards, collection)).last_writes == baseline.last_writes:
         return ChangeFilter()
-    async with snapshots.implicit(slot_of(collection), [collection]).open() as snapshot:
+    async with snapshots.implicit(slot_of(collection), [collection]).open([collection]) as snapshot:
         has_all_shards = baseline.versions.keys() <= snapshot.versions.keys()
         if not has_all_shards or len(snapshot.topology.deleted_shards) != baseline.deleted_shards:
             return None

@@ -103,7 +103,10 @@ class ReadRequirement(NamedTuple):
     is_stamped: bool = False
     """Whether it is one of several reads that must show whole transactions, and so needs a `ReadStamp`."""
     large: Collection[int] | None = None
-    """Without `collections`: those in which it waits for large intents, which take long; None for any."""
+    """The collections in which it waits until large intents are applied, which takes long; None for all that it reads.
+
+    In the other `collections` it only waits for their decision.
+    """
 
 
 _STRONG_READ: Final = ReadRequirement()
@@ -327,10 +330,12 @@ def blocking_intents(intents: Sequence[Intent], need: ReadRequirement) -> list[I
     if found and need.entity_keys:
         size, keys = _ENTITY_KEY_BYTES, need.entity_keys
         wanted = {keys[at : at + size] for at in range(0, len(keys), size)}
-        return [intent for intent in found if intent.may_write(wanted)]
+        return [intent for intent in found if not intent.is_applying and intent.may_write(wanted)]
+    large = need.large
     if need.collections is None:
-        large = need.large
         return [one for one in found if large is None or not (one.is_large and one.collections.isdisjoint(large))]
+    if large is not None:
+        found = [one for one in found if not (one.is_applying and one.collections.isdisjoint(large))]
     return [intent for intent in found if not intent.collections.isdisjoint(need.collections)]
 
 

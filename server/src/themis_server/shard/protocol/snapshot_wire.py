@@ -31,6 +31,8 @@ class OpenIntent(msgspec.Struct, array_like=True, frozen=True):
     version: _Version
     transaction: bytes
     home: _Group
+    is_applying: bool = False
+    """Whether it is large and applied in part, which proves its commit."""
 
 
 class FindCommitted(msgspec.Struct, array_like=True, frozen=True, tag="f"):
@@ -91,3 +93,5 @@ class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """Of `ReadEvents`: (version, stored event); empty after the last."""
     intents: tuple[OpenIntent, ...] = ()
     """Of `Capture`: all that are open. Of `FindCommitted`: the committed ones."""
+    unsettled: tuple[int, ...] = ()
+    """Of `ApplyIntents`: the collections of large intents, which can be read only by key."""

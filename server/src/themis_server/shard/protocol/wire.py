@@ -115,6 +115,8 @@ class CountPart(msgspec.Struct, array_like=True, frozen=True):
     awaits_all_intents: bool = False
     """Whether to wait for the write intents of all collections, not only of these."""
     is_stamped: bool = False
+    large: Annotated[tuple[_Collection, ...], Meta(max_length=COLLECTIONS_MAX)] | None = None
+    """See `ReadRequirement.large`."""
 
 
 class PointsPart(msgspec.Struct, array_like=True, frozen=True):

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Final
 
-from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.snapshot_wire import OpenIntent
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Resolve, encode_command, encode_entry
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.intents import is_committed, load_intent, load_intents
+from themis_server.statemachine.intents import Intent, is_committed, load_intent, load_intents
 from themis_server.storage.engine import Overlay, Reader
-
-LARGE_TRANSACTION: Final = "a large transaction is being applied"
 
 
 def intent_floors(replicas: Iterable[Replica]) -> dict[int, int]:
@@ -29,7 +25,7 @@ def find_open(view: Reader, floors: Mapping[int, int]) -> tuple[OpenIntent, ...]
     """Return the intents of some shards that would change an entity. Below their floors are only tombstones."""
     return tuple(
         [
-            OpenIntent(group, version, intent.transaction, intent.home)
+            OpenIntent(group, version, intent.transaction, intent.home, bool(intent.large and intent.large.applied))
             for group, floor in floors.items()
             for version, intent in load_intents(view, group, floor)
             if intent.changes or intent.large is not None
@@ -42,9 +38,10 @@ def committed(view: Reader, intents: Iterable[OpenIntent]) -> tuple[OpenIntent, 
     return tuple([one for one in intents if is_committed(view, one.home, one.transaction, one.group, one.version)])
 
 
-def large_transaction_under_way() -> Rejected:
-    """Return the error that repeats a round. Unlike others, a large intent cannot be resolved in memory."""
-    return Rejected(Reason.BUSY, LARGE_TRANSACTION)
+def large(view: Reader, intents: Iterable[OpenIntent]) -> dict[OpenIntent, Intent]:
+    """Return those committed intents that are too large to be resolved in memory."""
+    stored = [(one, load_intent(Overlay(view), one.group, one.version)) for one in intents]
+    return {one: intent.summary(one.version) for one, intent in stored if intent.large is not None}
 
 
 def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
@@ -54,8 +51,6 @@ def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
     """
     versions: dict[int, dict[bytes, list[int]]] = {}
     for intent in intents:
-        if load_intent(Overlay(view), intent.group, intent.version).large is not None:
-            raise large_transaction_under_way()
         versions.setdefault(intent.group, {}).setdefault(intent.transaction, []).append(intent.version)
     states: dict[int, Overlay] = {}
     for group, by_transaction in versions.items():

@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import math
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Final, TypeVar
@@ -16,7 +16,7 @@ from typing import Final, TypeVar
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, snapshot_lost
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import ROLES, ReadGrant, ReadRequirement
-from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.errors import Reason, Rejected, still_applying
 from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.shard.protocol.snapshot_wire import (
     ApplyIntents,
@@ -109,7 +109,7 @@ class SnapshotViews:
                 with _reading():
                     return SnapshotResult(intents=snapshot_intents.committed(self._use(snapshot).storage, step.intents))
             case ApplyIntents():
-                self._apply_intents(self._use(snapshot), step.intents)
+                return self._apply_intents(self._use(snapshot), step.intents)
             case ReadEvents():
                 return self._events(snapshot, step)
             case Renew():
@@ -130,8 +130,6 @@ class SnapshotViews:
                 limit=VIEWS_MAX,
                 retry_after_s=1,
             )
-        if any([intent.is_sealed for group in step.groups for intent in self._leader(group).view.intents]):
-            raise snapshot_intents.large_transaction_under_way()
         self._terms = {holder: terms for holder, terms in self._terms.items() if holder in self.hold.holders}
         self._terms[snapshot] = {group: self._leader(group).view.term for group in step.groups}
         self.hold.acquire(snapshot)
@@ -174,11 +172,18 @@ class SnapshotViews:
         )
         return SnapshotResult(shards=shards, intents=intents)
 
-    def _apply_intents(self, view: _OpenView, intents: Sequence[OpenIntent]) -> None:
+    def _apply_intents(self, view: _OpenView, intents: Sequence[OpenIntent]) -> SnapshotResult:
         with _reading():
-            for group, state in snapshot_intents.resolved(view.storage, intents).items():
+            large = snapshot_intents.large(view.storage, intents)
+            small = [one for one in intents if one not in large]
+            for group, state in snapshot_intents.resolved(view.storage, small).items():
                 view.replicas[group] = view.replicas[group].reading_from(ViewReader(state, view.storage))
                 view.resolved[group] = OverlaidPages(ViewPages(view.storage), state.pending)
+        sealed = {place: intent for place, intent in large.items() if intent.is_sealed}
+        for place, intent in sealed.items():
+            replica = view.replicas[place.group]
+            replica.unsettled = (*replica.unsettled, intent)
+        return SnapshotResult(unsettled=tuple({number for one in sealed.values() for number in one.collections}))
 
     def _pin(self, view: _OpenView, pin: bytes, user: str) -> None:
         view.ids.add(pin)
@@ -215,13 +220,20 @@ class SnapshotViews:
 
     # Reading
 
-    def read(self, snapshot: bytes, group: int, read: Callable[[Replica], T]) -> tuple[T, ReadGrant]:
-        """Read a shard as it is in a snapshot; raises snapshot_lost."""
+    def read(
+        self, snapshot: bytes, group: int, read: Callable[[Replica], T], scanned: Collection[int] = ()
+    ) -> tuple[T, ReadGrant]:
+        """Read a shard as it is in a snapshot, the `scanned` collections not only by key; raises snapshot_lost."""
         view = self._use(snapshot)
         if group not in view.replicas:
             raise snapshot_lost(f"it does not have group {group} on this node")
+        for intent in (replica := view.replicas[group]).unsettled:
+            if not intent.collections.isdisjoint(scanned):
+                if any([one.version == intent.version for one in replica.view.intents]):
+                    raise still_applying()  # another snapshot would fare no better yet
+                raise snapshot_lost("it was taken while a large transaction was applied to the collection")
         with _reading():
-            return read(view.replicas[group]), ReadGrant(ROLES[0], 0, view.versions[group])
+            return read(replica), ReadGrant(ROLES[0], 0, view.versions[group])
 
     def pages(self, snapshot: bytes, group: int) -> PagedReader:
         """Return the rows that a shard owns in a snapshot, within a `read` of it."""

@@ -1,6 +1,7 @@
 """Large transactions through the real gateway. A small transaction of the same query is the model."""
 
 import asyncio
+from contextlib import asynccontextmanager
 from functools import partial
 from itertools import count
 
@@ -12,6 +13,7 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.query.helpers import tight_space
 from themis_server.errors import ErrorCode
 from themis_server.gateway.transactions import recovery, transaction
+from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.foreign_keys import committed_children
 from themis_server.gateway.transactions.large import key_list
 from themis_server.gateway.transactions.large import transaction as large
@@ -20,7 +22,7 @@ from themis_server.query.buffers import compact, records
 from themis_server.query.commit.message import LargeStep
 from themis_server.query.errors import QueryError, RefusedWriteError
 from themis_server.statemachine import staged_rows
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.command import Resolve, WriteOp
 from themis_server.storage import keys
 from themis_server.worker.protocol.channel import RequestError
 from themis_server.worker.protocol.write_messages import CommitRequest
@@ -276,6 +278,38 @@ async def test_recovery_discards_or_applies_all_that_a_dead_coordinator_has_stag
             await db.node.gateway.transaction_recovery.resolve_once()
         assert await settled(db.node) == []
         assert {job.get("hits") for job in (await db.rows("jobs")).values()} == {1 if dies_before == "apply" else None}
+
+
+@asynccontextmanager
+async def half_applied(db, monkeypatch):
+    """Hold a transaction that bumps all jobs, once every shard has applied one piece."""
+    is_held, may_finish, send = asyncio.Event(), asyncio.Event(), Driver.send
+
+    async def send_late(self, commands, *arguments):
+        is_resolve = any(isinstance(one, Resolve) for one in commands.values())
+        if is_resolve and all(one.is_applying for shard in shards(db.node) for one in shard.view.intents):
+            is_held.set()
+            await may_finish.wait()
+        return await send(self, commands, *arguments)
+
+    monkeypatch.setattr(Driver, "send", send_late)
+    query = asyncio.create_task(db.query(BUMP, **LARGE))
+    await is_held.wait()
+    try:
+        yield
+    finally:
+        may_finish.set()
+        await query
+
+
+async def test_reads_by_key_and_other_collections_do_not_wait_while_it_is_applied(monkeypatch):
+    async with database() as db, half_applied(db, monkeypatch):
+        jobs, totals = await db.collection("jobs"), await db.collection("totals")
+        assert any(one.view.intents for one in shards(db.node))
+        assert (await db.query(f"FOR n IN 1..{JOBS} RETURN DOCUMENT(jobs, CONCAT('j', n)).hits")).rows == [1] * JOBS
+        await db.patch("totals/all", n=1)
+        async with db.node.gateway.snapshots.open([totals.id]) as snapshot:
+            assert (snapshot.unsettled, await snapshot.count(totals.id)) == ({jobs.id}, 1)
 
 
 async def test_a_snapshot_outwaits_its_timeout_for_a_transaction_that_is_being_applied(monkeypatch):

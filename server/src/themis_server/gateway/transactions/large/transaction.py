@@ -301,8 +301,9 @@ class LargeTransaction:
                 due = dict(list(unresolved.items())[:count])
                 replies = await self._service.driver.send(due, self._whole.provenance, _RESOLVE_TIMEOUT_S)
                 for group, reply in replies.items():
-                    if not is_unfinished(reply):
-                        del unresolved[group]
+                    del unresolved[group]
+                    if is_unfinished(reply):  # in turns, so that every shard soon knows of the commit
+                        unresolved[group] = due[group]
         finally:
             if self._renewals is not None:
                 self._renewals.cancel()

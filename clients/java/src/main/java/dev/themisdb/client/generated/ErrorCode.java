@@ -850,7 +850,7 @@ public enum ErrorCode {
    * returned belong to it.
    *
    * <p>What to do: Run the query or the read again, which takes a new snapshot. A cursor cannot
-   * continue.
+   * continue. A read-only transaction must start over, so there the error is not retryable.
    */
   SNAPSHOT_LOST("snapshot_lost", 503, "Snapshot lost", Retryable.YES, false),
 
