@@ -58,12 +58,12 @@ class Writer:
     _needs_old = True
     _rows_left = 1
     """How many rows may still need a new key."""
-    _batch_max = BATCH_MAX
     _batch_bytes: int | None = None
     """The size of the last batch's old and new documents, if it decides `_batch_max`."""
 
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
+        self._batch_max = BATCH_MAX
         assert isinstance(run.store, TrackingStore)
         assert run.store.writes is not None
         self.run = run
