@@ -53,6 +53,6 @@ class ExactFloat(float):
 def parse_float(digits: str) -> float:
     """Parse a JSON number: as a plain float, unless that would change its value."""
     number = float(digits)
-    if len(digits) <= _EXACT_CHARS_MAX or (shortest := repr(number)) == digits or _decimal(shortest) == _decimal(digits):
+    if len(digits) <= _EXACT_CHARS_MAX or (shortest := repr(number)) == digits:
         return number
-    return ExactFloat(digits)
+    return number if _decimal(shortest) == _decimal(digits) else ExactFloat(digits)

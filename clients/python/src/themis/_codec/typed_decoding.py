@@ -161,7 +161,7 @@ def _restore(value: Any, stored: Any) -> Any:
     kind = value.__class__
     if kind is float and stored.__class__ in (int, msgspec.Raw):
         exact = parse_float(f"{stored}.0" if stored.__class__ is int else bytes(stored).decode())
-        return exact if exact == value else value
+        return exact if float(exact) == value else value
     if kind in (RealDateTypes.DATETIME, time, timedelta):
         return with_nanoseconds(value, stored)
     if kind in (list, tuple) and stored.__class__ is list and len(value) == len(stored):
