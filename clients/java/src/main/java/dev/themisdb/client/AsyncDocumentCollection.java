@@ -370,21 +370,7 @@ public final class AsyncDocumentCollection<T> {
    */
   public CompletableFuture<Long> updateWhere(
       Map<String, ?> filter, Update update, CallOptions options) {
-    return runner.run(() -> flows.documents().writeWhere(filter, update.toWire(), false, options));
-  }
-
-  /**
-   * Updates any number of matches, batch by batch, whereas {@code updateWhere} is atomic up to a
-   * million. A failure leaves the earlier batches written.
-   *
-   * @param filter the condition; see {@link Filters}
-   * @param update the changes
-   * @param options the options
-   * @return their number
-   */
-  public CompletableFuture<Long> updateWhereInBatches(
-      Map<String, ?> filter, Update update, CallOptions options) {
-    return runner.run(() -> flows.documents().writeWhere(filter, update.toWire(), true, options));
+    return runner.run(() -> flows.documents().writeWhere(filter, update.toWire(), options));
   }
 
   /**
@@ -405,19 +391,7 @@ public final class AsyncDocumentCollection<T> {
    * @return their number
    */
   public CompletableFuture<Long> deleteWhere(Map<String, ?> filter, CallOptions options) {
-    return runner.run(() -> flows.documents().writeWhere(filter, null, false, options));
-  }
-
-  /**
-   * Deletes any number of matches, batch by batch, whereas {@code deleteWhere} is atomic up to a
-   * million. A failure leaves the earlier batches deleted.
-   *
-   * @param filter the condition; see {@link Filters}
-   * @param options the options
-   * @return their number
-   */
-  public CompletableFuture<Long> deleteWhereInBatches(Map<String, ?> filter, CallOptions options) {
-    return runner.run(() -> flows.documents().writeWhere(filter, null, true, options));
+    return runner.run(() -> flows.documents().writeWhere(filter, null, options));
   }
 
   /**

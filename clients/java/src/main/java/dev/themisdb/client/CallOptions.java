@@ -15,12 +15,14 @@ public final class CallOptions {
   private final @Nullable Duration timeout;
   private final @Nullable String idempotencyKey;
   private final boolean withoutKey;
+  private final boolean inBatches;
 
   private CallOptions(Builder builder) {
     namespace = builder.namespace;
     timeout = builder.timeout;
     idempotencyKey = builder.idempotencyKey;
     withoutKey = builder.withoutKey;
+    inBatches = builder.inBatches;
     if (withoutKey && idempotencyKey != null) {
       throw new ConfigurationException(
           "idempotencyKey and withoutIdempotencyKey cannot be combined");
@@ -42,6 +44,7 @@ public final class CallOptions {
     copy.timeout = timeout;
     copy.idempotencyKey = idempotencyKey;
     copy.withoutKey = withoutKey;
+    copy.inBatches = inBatches;
     return copy.build();
   }
 
@@ -82,6 +85,15 @@ public final class CallOptions {
     return withoutKey;
   }
 
+  /**
+   * Whether a large write by a filter commits batch by batch.
+   *
+   * @return true if so
+   */
+  public boolean inBatches() {
+    return inBatches;
+  }
+
   /** A builder for {@link CallOptions}. */
   public static final class Builder {
 
@@ -89,6 +101,7 @@ public final class CallOptions {
     private @Nullable Duration timeout;
     private @Nullable String idempotencyKey;
     private boolean withoutKey;
+    private boolean inBatches;
 
     private Builder() {}
 
@@ -132,6 +145,18 @@ public final class CallOptions {
      */
     public Builder withoutIdempotencyKey() {
       this.withoutKey = true;
+      return this;
+    }
+
+    /**
+     * Lets {@code updateWhere} and {@code deleteWhere} write more than a million documents. They
+     * are then not atomic: a failure leaves the earlier batches written.
+     *
+     * @param inBatches whether a large write commits batch by batch
+     * @return this builder
+     */
+    public Builder inBatches(boolean inBatches) {
+      this.inBatches = inBatches;
       return this;
     }
 

@@ -128,17 +128,13 @@ public final class DocumentFlows<T> {
    *
    * @param filter the conditions
    * @param changes the update operators, or null to delete
-   * @param inBatches whether a large write commits batch by batch
    * @param options the call options
    * @return the number of documents written
    */
   public Step<Long> writeWhere(
-      Map<String, ?> filter,
-      @Nullable Map<String, ?> changes,
-      boolean inBatches,
-      CallOptions options) {
+      Map<String, ?> filter, @Nullable Map<String, ?> changes, CallOptions options) {
     ObjectNode body = filterBody(changes == null ? "delete_where" : "update_where", filter);
-    if (inBatches) {
+    if (options.inBatches()) {
       body.put("in_batches", true);
     }
     if (changes != null) {

@@ -48,6 +48,8 @@ class JacksonVersionTest {
           9007199254740993L,
           Double.class,
           0.1,
+          Number.class,
+          9007199254740993L,
           Boolean.class,
           true,
           Object.class,

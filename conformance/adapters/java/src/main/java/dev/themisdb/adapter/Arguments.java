@@ -204,6 +204,7 @@ final class Arguments {
 
   CallOptions call() {
     CallOptions.Builder builder = CallOptions.builder();
+    take("in_batches", value -> builder.inBatches(value.booleanValue()));
     take("namespace", value -> builder.namespace(value.textValue()));
     take("timeout_ms", value -> builder.timeout(millis(value)));
     take(

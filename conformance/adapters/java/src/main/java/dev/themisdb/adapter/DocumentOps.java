@@ -33,7 +33,6 @@ final class DocumentOps {
   private final FindOptions find;
   private final UpdateOptions updating;
   private final CallOptions call;
-  private final boolean inBatches;
 
   DocumentOps(String op, Arguments args) {
     this.op = op;
@@ -54,7 +53,6 @@ final class DocumentOps {
     find = builder.build();
     updating =
         (args.flag("upsert") ? UpdateOptions.UPSERT : UpdateOptions.DEFAULT).with(args.write());
-    inBatches = args.flag("in_batches");
     call = args.call();
   }
 
@@ -126,12 +124,8 @@ final class DocumentOps {
       case "find_one" -> handle.findOne(filter, find).map(this::projected);
       case "count" -> handle.count(filter);
       case "update" -> handle.update(key, update, updating);
-      case "update_where" ->
-          inBatches
-              ? handle.updateWhereInBatches(filter, update, call)
-              : handle.updateWhere(filter, update, call);
-      default ->
-          inBatches ? handle.deleteWhereInBatches(filter, call) : handle.deleteWhere(filter, call);
+      case "update_where" -> handle.updateWhere(filter, update, call);
+      default -> handle.deleteWhere(filter, call);
     };
   }
 
@@ -146,12 +140,8 @@ final class DocumentOps {
       case "find_one" -> handle.findOne(filter, find).thenApply(one -> one.map(this::projected));
       case "count" -> handle.count(filter);
       case "update" -> handle.update(key, update, updating);
-      case "update_where" ->
-          inBatches
-              ? handle.updateWhereInBatches(filter, update, call)
-              : handle.updateWhere(filter, update, call);
-      default ->
-          inBatches ? handle.deleteWhereInBatches(filter, call) : handle.deleteWhere(filter, call);
+      case "update_where" -> handle.updateWhere(filter, update, call);
+      default -> handle.deleteWhere(filter, call);
     };
   }
 
