@@ -46,6 +46,7 @@ export {
   type PackedTokenTable,
   Placement,
   QueryView,
+  QuotaLimitName,
   ReadLevel,
   SearchOperator,
   type SeriesFound,

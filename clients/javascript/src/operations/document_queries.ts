@@ -143,8 +143,8 @@ export class DocumentQueries {
     return firstRow(await this.#execute("write", body, options, [key])) as Document;
   }
 
-  async updateWhere(filter: unknown, changes: object, { inBatches, ...options }: BatchesOption): Promise<number> {
-    this.#check("write", options, ["inBatches"]);
+  async updateWhere(filter: unknown, changes: object, given: BatchesOption): Promise<number> {
+    const { inBatches, ...options } = this.#check("write", given, ["inBatches"]);
     const body = {
       op: "update_where",
       filter: this.#filter(filter),
@@ -154,8 +154,8 @@ export class DocumentQueries {
     return firstRow(await this.#execute("write", body, options)) as number;
   }
 
-  async deleteWhere(filter: unknown, { inBatches, ...options }: BatchesOption): Promise<number> {
-    this.#check("write", options, ["inBatches"]);
+  async deleteWhere(filter: unknown, given: BatchesOption): Promise<number> {
+    const { inBatches, ...options } = this.#check("write", given, ["inBatches"]);
     const body = { op: "delete_where", filter: this.#filter(filter), in_batches: inBatches };
     return firstRow(await this.#execute("write", body, options)) as number;
   }
