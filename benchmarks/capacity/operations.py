@@ -111,7 +111,7 @@ class CapacityOperations:
         """Remove one kind by one statement, under the default time limit."""
         with self.client() as db:
             matches = self._bytes // mails.DOCUMENT_BYTES // mails.KINDS
-            db.query(mails.REMOVE, **({"in_batches": True} if matches >= _ATOMIC_MAX else {}))
+            db.with_options(in_batches=matches >= _ATOMIC_MAX).query(mails.REMOVE)
         self._kinds.remove(mails.REMOVED_KIND)
         return self._bytes // mails.KINDS
 

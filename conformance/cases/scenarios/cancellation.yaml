@@ -131,12 +131,13 @@ cases:
   requires: {modes: [async]}
   server:
     nodes: 2
+    replicas: {shard_001: {voters: [0]}, shard_002: {voters: [1]}}
     faults:
     - {match: {operation: batchGet}, times: always, do: {stall: before_headers}}
   steps:
   - server: {lead: {shard: shard_001, node: 0}}
   - server: {lead: {shard: shard_002, node: 1}}
-  - {start: batch_get, args: {urns: ["${urn.shard_001.x}", "${urn.shard_002.x}"]}, ref: x}
+  - {start: batch_get, args: {consistency: eventual, urns: ["${urn.shard_001.x}", "${urn.shard_002.x}"]}, ref: x}
   - {until: {wire: {count: {batchGet: 2}}}, within_ms: 8000}
   - {cancel: x}
   - {wait: x, error: {kind: cancelled}, took_ms: {$$lte: 10000}}

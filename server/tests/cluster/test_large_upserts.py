@@ -29,7 +29,7 @@ def test_the_last_parts_find_what_a_rival_has_inserted_during_a_move(tmp_path, n
     ):
         db.put("document", "words", "other", {})
         db.create_index("words", ["book"], wait=True)
-        large = pool.submit(db.query, _UPSERT, first=1, last=rows, in_batches=True)
+        large = pool.submit(db.with_options(in_batches=True).query, _UPSERT, first=1, last=rows)
         until(lambda: large.done() or rival.query("RETURN LENGTH(words)")[0] > head_start, "the first parts", 600)
 
         split = pool.submit(cluster.admin, "split-shard", "shard_001", "--mode=fast", "--wait")

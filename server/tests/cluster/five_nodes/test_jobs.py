@@ -32,7 +32,7 @@ def test_a_paused_cascade_and_index_build_are_adopted_and_finish_when_resumed(cl
         until(lambda: db.list_indexes("legs")[0].state == "ready", "the index", 60)
         db.create_index("guides", ["n"], unique=True, wait=False)
         build = pause("index_build", "guides")
-        pool.submit(db.query, "REMOVE 'a' IN tours", in_batches=True)  # its client may give up
+        pool.submit(db.with_options(in_batches=True).query, "REMOVE 'a' IN tours")  # its client may give up
         cascade = pause("cascade", "tours")
 
         owner = db.get_job(cascade).node_id

@@ -11,7 +11,7 @@ from threading import Event
 
 import pytest
 
-from server.tests.cluster.harness import Cluster
+from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.totals import totals
 from themis import ThemisClient
 from themis_cli.files.collection_rows import read_collection_rows
@@ -27,26 +27,28 @@ _RELAY = "REMOVE @old IN batons; INSERT {_key: @new} INTO batons"
 def transfers(cluster: Cluster, namespace: str, keys: list[str]) -> Iterator[None]:
     """Move money between accounts, and a baton between keys, through two nodes."""
 
-    def write(node) -> int:
+    def write(node) -> None:
         random = Random(node.id)
         with ThemisClient([node.endpoint], namespace=namespace) as writer:
             for number in count():
                 writer.query(_TRANSFER, keys=random.sample(keys, 2), amount=random.randrange(1, 99))
                 writer.run_script(_RELAY, {"old": f"{node.id}-{number}", "new": f"{node.id}-{number + 1}"})
+                running.add(node.id)
                 if done.is_set():
-                    return number
-        raise AssertionError
+                    return
 
-    done, nodes = Event(), cluster.nodes[:2]
+    done, nodes, running = Event(), cluster.nodes[:2], set()
     with ThemisClient([nodes[0].endpoint], namespace=namespace) as db, ThreadPoolExecutor() as pool:
         db.collection("accounts").put_many({key: {"n": n, "balance": 100} for n, key in enumerate(keys)})
         db.collection("batons").put_many({f"{node.id}-0": {} for node in nodes})
         writers = [pool.submit(write, node) for node in nodes]
         try:
+            until(lambda: len(running) == len(nodes), "the first transfers")
             yield
         finally:
             done.set()
-        assert all(writer.result() > 0 for writer in writers)
+            for writer in writers:
+                writer.result()
 
 
 def test_no_strong_read_sees_half_a_transfer(cluster: Cluster) -> None:

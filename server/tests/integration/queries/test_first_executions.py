@@ -16,8 +16,8 @@ CALLERS = 300
 
 @pytest.fixture(scope="module")
 def node(fleet):
-    # The time slice is long, so that the counts hold however slow the machine is.
-    room = {"limits.connections_per_address_max": 3 * CALLERS, "limits.waiting_requests_max": CALLERS}
+    # The time slice is long, so that the counts hold however slow the machine is. A tenant gets only part of the queue.
+    room = {"limits.connections_per_address_max": 3 * CALLERS, "limits.waiting_requests_max": 2 * CALLERS}
     node = Asking(fleet.start(settings=room | {"query.inline_max_s": 1}))
     node.ask(f"FOR n IN 0..{CALLERS} INSERT {{n, word: CONCAT('w', n), at: [n, 1]}} INTO notes")
     node.client.call("createIndex", {"fields": ["n"]}, at={"namespace": NAMESPACE, "collection": "notes"})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 from unittest.mock import Mock
 
@@ -54,10 +55,24 @@ def parsed(text, namespace, **options):
     return _parser.parse(json.dumps(body).encode(), None)
 
 
+async def resolved(tenant) -> None:
+    """Wait until every replica has applied all transactions, so that even an eventual read sees them."""
+
+    def is_applied() -> bool:
+        views = [(name, one.view) for node in tenant.nodes for name, one in node.node.replicas.by_shard.items()]
+        versions = {(name, view.version) for name, view in views}
+        return len(versions) == len(dict(versions)) and not any(view.intents for _, view in views)
+
+    async with asyncio.timeout(30):
+        while not is_applied():
+            await asyncio.sleep(0.005)
+
+
 async def states_seen(tenant, request, first) -> int:
     """Change all users between the batches of a query, and count the states in its rows."""
     batch = json.loads(first.body)
     await tenant.leader.run("FOR u IN users UPDATE u WITH {round: u.round + 1} IN users", namespace=request.namespace)
+    await resolved(tenant)
     rest = json.loads(await tenant.outsider.queries.next(batch["cursor"], None, 100, request.principal))
     rows = batch["results"] + rest["results"]
     assert len(rows) == 9
@@ -137,6 +152,7 @@ async def test_a_cursor_whose_later_reads_are_unknown_takes_a_snapshot(tenant, m
 async def test_the_batches_of_a_strong_cursor_agree(tenant, options, states, monkeypatch):
     monkeypatch.setattr(ReadSession, "scatters", False)  # it would read the later rows ahead
     request = parsed(_USERS, "twin", **options)
+    await resolved(tenant)
     assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == states
 
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import msgspec
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from themis_server.statemachine.events import ChangeEvent, DropEvent, UnreadableEvent, decode
@@ -28,12 +28,13 @@ def test_an_event_of_release_0_1_is_read() -> None:
 
 @pytest.mark.medium
 @given(st.binary(max_size=40))
+@example(b"\x04\0\0\0\0")
 def test_what_is_no_event_is_refused_and_nothing_else_is_raised(noise: bytes) -> None:
     try:
         decode(noise)
     except UnreadableEvent:
         return
-    assert noise[:1] in (b"\x01", b"\x02", b"\x94")
+    assert noise[:1] in (b"\x01", b"\x02", b"\x03", b"\x04", b"\x94")
 
 
 def test_a_newer_form_is_refused() -> None:

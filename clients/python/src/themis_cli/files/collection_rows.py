@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, Final
 
@@ -57,7 +57,7 @@ def _entities(client: ThemisClient, collection: str) -> Iterator[ListedEntity]:
 
 
 @contextmanager
-def _repeating(renew: Callable[[], object]) -> Iterator[None]:
+def _repeating(renew: Callable[[], object]) -> Generator[None]:
     ended = threading.Event()
 
     def repeat() -> None:

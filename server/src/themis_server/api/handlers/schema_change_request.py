@@ -205,9 +205,10 @@ class RequestParser:
         )
 
     async def _try_schema(self, namespace: str, raw: bytes) -> SchemaRecord | None:
+        parsed = None
         with Omissions(is_lenient=True).optional("", "", "schema", ""):
-            return await self._schemas.parse(namespace, raw)
-        return None
+            parsed = await self._schemas.parse(namespace, raw)
+        return parsed  # noqa: RET504 - the block suppresses a refusal
 
 
 def _parts_of(parts: _SchemaParts, member: str) -> Iterator[_Part]:
