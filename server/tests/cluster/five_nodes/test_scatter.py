@@ -47,6 +47,7 @@ def clusters(shared_cluster, tmp_path_factory):
             _query(cluster, _LOAD[1])
             for collection, field in [("notes", "n"), ("links", "n"), ("links", "_from")]:
                 _index(cluster, collection, field)
+        _query(one, f"{_SEARCH} RETURN 1")  # builds its full-text index, which a search by keys would not wait for
         yield one, shared_cluster
 
 
