@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from collections.abc import Callable
 from contextlib import suppress
@@ -179,10 +180,16 @@ class CapacityOperations:
             str(tree.VENV / "bin" / "themis-admin"),
             *arguments,
             f"--request-timeout={_REQUEST_TIMEOUT_S}",
-            *(f"--endpoint={url}" for url in self.endpoints),
         ]
+        environment = os.environ | {"THEMIS_ENDPOINT": ",".join(self.endpoints)}
         ended = subprocess.run(
-            command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=_TIMEOUT_S, check=False
+            command,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=_TIMEOUT_S,
+            check=False,
         )
         if ended.returncode:
             raise ServerError(f"themis-admin {arguments[0]} failed: {(ended.stderr or ended.stdout).strip()[-500:]}")

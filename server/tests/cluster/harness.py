@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import signal
 import subprocess
 import sys
@@ -159,9 +160,9 @@ class Cluster:
     def admin(self, *arguments: str, node: NodeState | None = None) -> subprocess.CompletedProcess[str]:
         """Run themis-admin against a node (all of them, if none is given)."""
         endpoints = [node] if node else [n for n in self.nodes if process.alive(n)]
-        flags = [part for asked in endpoints for part in ("--endpoint", asked.endpoint)]
+        environment = os.environ | {"THEMIS_ENDPOINT": ",".join(asked.endpoint for asked in endpoints)}
         return subprocess.run(
-            [str(ADMIN), *arguments, *flags], capture_output=True, text=True, timeout=120, check=False
+            [str(ADMIN), *arguments], env=environment, capture_output=True, text=True, timeout=120, check=False
         )
 
     # Nodes come and go
