@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The find, update and delete-by-filter ops, for both clients and their transactions. */
 final class DocumentOps {
@@ -136,13 +137,27 @@ final class DocumentOps {
 
   CompletableFuture<?> on(AsyncDocumentCollection<JsonNode> handle) {
     return switch (op) {
-      case "find" -> handle.find(filter, find).thenApply(this::page);
-      case "find_one" -> handle.findOne(filter, find).thenApply(one -> one.map(this::projected));
+      case "find" -> map(handle.find(filter, find), this::page);
+      case "find_one" -> map(handle.findOne(filter, find), one -> one.map(this::projected));
       case "count" -> handle.count(filter);
       case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);
     };
+  }
+
+  /** Unlike thenApply, it does not wrap the error, which must be the SDK's own. */
+  private static <T> CompletableFuture<T> map(CompletableFuture<T> call, UnaryOperator<T> change) {
+    CompletableFuture<T> mapped = new CompletableFuture<>();
+    call.whenComplete(
+        (value, error) -> {
+          if (error == null) {
+            mapped.complete(change.apply(value));
+          } else {
+            mapped.completeExceptionally(error);
+          }
+        });
+    return mapped;
   }
 
   private DocumentPage<JsonNode> page(DocumentPage<JsonNode> found) {
