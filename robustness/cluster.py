@@ -328,7 +328,9 @@ class Cluster:
         network.enter()
         self.network = network
         for node in self.nodes.values():
-            node.always = StartOverrides(wrapper=tuple(network.command(node.id, ())))
+            # A node cannot tell who owns a socket in another namespace, and only root can enter these.
+            wrapper, settings = tuple(network.command(node.id, ())), {"http.allow_open": "true"}
+            node.always = StartOverrides(wrapper=wrapper, settings=settings)
         self.start_all()
 
     def move_out(self) -> None:
