@@ -7725,7 +7725,7 @@ components:
         version:
           type: integer
           format: int64
-          description: The version that was written or checked; 0 if there was no entity and none was written.
+          description: The version that was written, also by a cascade, or else checked; 0 if there was no entity and none was written.
           minimum: 0
           maximum: 9007199254740991
 

@@ -118,7 +118,8 @@ class Transactions(Writes):
     def _transaction(self, has_condition: Callable[[], bool]) -> Write:
         random, operations, edits, versions, errors = self._random, [], {}, [], set()
         collections = [self._collection, *random.choices([self._collection, *self._others], k=random.randrange(6))]
-        for collection, key in dict.fromkeys((one, one.any_key(random)) for one in collections):
+        targets = dict.fromkeys((one, one.any_key(random)) for one in collections)
+        for collection, key in targets:
             old, is_conditional = self._build.database.stored(collection.name, key), has_condition()
             op = random.choice(("put", "put", "patch", "delete", *["check"] * is_conditional))
             given = collection.some_attributes(random) if op == "patch" else collection.document(random, key)
@@ -143,12 +144,13 @@ class Transactions(Writes):
             return self._transaction(has_condition)
         if errors:
             return Write(self._collection, request, [], HTTPStatus.NOT_FOUND, errors=["entity_not_found"])
+        written = self._draft.with_cascades(edits)
+        for at, (collection, key) in enumerate(targets):
+            if operations[at]["op"] == "check" and f"{collection.name}/{key}" in written:
+                versions[at] = _NEW_VERSION
 
         def rows(answer: Any) -> list[Any]:
-            return [
-                [item["urn"], item["version"] if one["op"] == "check" or not item["version"] else _newer(one, item)]
-                for one, item in zip(operations, answer["items"], strict=True)
-            ]
+            return [[item["urn"], _newer(one, item)] for one, item in zip(operations, answer["items"], strict=True)]
 
         expected = Rows([[[one["urn"], version]] for one, version in zip(operations, versions, strict=True)])
         return Write(self._collection, request, [], expected=expected, rows=rows, further=edits)

@@ -1555,8 +1555,8 @@ export interface TransactionResult {
   readonly urn: string;
 
   /**
-   * The version that was written or checked; 0 if there was no entity and none
-   * was written.
+   * The version that was written, also by a cascade, or else checked; 0 if
+   * there was no entity and none was written.
    */
   readonly version: number;
 }

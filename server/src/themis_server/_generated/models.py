@@ -1281,7 +1281,9 @@ class TransactionResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The URN, normalized."""
 
     version: int
-    """The version that was written or checked; 0 if there was no entity and none was written."""
+    """The version that was written, also by a cascade, or else checked; 0 if there was no entity and none was
+    written.
+    """
 
 
 class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):

@@ -10,8 +10,8 @@ import java.util.Objects;
  * The outcome of one operation.
  *
  * @param urn the URN, normalized
- * @param version the version that was written or checked; 0 if there was no entity and none was
- *     written
+ * @param version the version that was written, also by a cascade, or else checked; 0 if there was
+ *     no entity and none was written
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record TransactionResult(
@@ -21,8 +21,8 @@ public record TransactionResult(
    * Validates required fields and copies lists.
    *
    * @param urn the URN, normalized
-   * @param version the version that was written or checked; 0 if there was no entity and none was
-   *     written
+   * @param version the version that was written, also by a cascade, or else checked; 0 if there was
+   *     no entity and none was written
    */
   public TransactionResult {
     Objects.requireNonNull(urn, "urn");
