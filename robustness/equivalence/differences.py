@@ -56,6 +56,7 @@ class Justification(NamedTuple):
     """Empty: all."""
     needs_cluster: bool = False
     needs_saving: bool = False
+    needs_detail: str = ""
 
     def covers(self, difference: Difference) -> bool:
         """Whether it allows a difference."""
@@ -63,6 +64,7 @@ class Justification(NamedTuple):
             difference.aspect in self.aspects
             and (difference.is_in_cluster or not self.needs_cluster)
             and (difference.is_saving or not self.needs_saving)
+            and self.needs_detail in difference.detail
             and re.fullmatch(self.families, difference.family) is not None
             and (not self.rewrites or any(name in self.rewrites for name in difference.form.rewrites))
         )
@@ -113,6 +115,13 @@ JUSTIFIED: Final = (
     Justification("a commit validates a list of keys one by one", ("documents",), "best_of_keys", _VALIDATED),
     Justification(
         "a document has no revision until its transaction commits", ("acceptance",), "audited_write", (TRANSACTION,)
+    ),
+    Justification(
+        "a script that writes fails at a missing place or vector, where a read warns",
+        ("acceptance",),
+        f"nearest_places|within_distance|{_SEARCHES}",
+        (WRITING_SCRIPT,),
+        needs_detail="does not go on with null",
     ),
 )
 

@@ -188,6 +188,7 @@ def wired(tmp_path: Path) -> Iterator[tuple[Cluster, network.Network]]:
         cluster.close()
         for node in cluster.nodes:
             node.wrapper = links.command(node.id, ())
+            node.settings["http.allow_open"] = "true"  # it cannot tell who owns a socket in another namespace
         links.enter()
         try:
             forming.start_again(cluster.state, lambda line: None)

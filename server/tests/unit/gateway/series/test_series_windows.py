@@ -15,6 +15,7 @@ import polars as pl
 import pytest
 
 from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds
+from themis_server.errors import ThemisServerError
 from tools.matrices import is_sampled, seeds
 
 pytestmark = pytest.mark.medium
@@ -105,6 +106,12 @@ def random_query(random: Random, zone: str, day: str) -> dict[str, Any]:
     return query
 
 
+def has_levels(points: pd.DataFrame, query: dict[str, Any]) -> bool:
+    """Whether the time range has a level that is a number. Otherwise a query may find only strings, and be refused."""
+    is_inside = points["time"].between(query.get("start", -np.inf), query.get("end", np.inf), inclusive="left")
+    return (is_inside & (points["field"] == "level") & (points["value"] != "offline")).any()
+
+
 def aggregated(rows: pd.DataFrame, name: str) -> pd.Series[Any]:
     """Return an aggregate of one field and group, by side of the time range (-1, 0, 1) and window."""
     keys = ["side", "window"]
@@ -181,7 +188,12 @@ async def test_windows_have_what_pandas_computes_of_all_points(seed: int, monkey
         for _ in range(QUERIES):
             query = random_query(random, zone, day)
             starts = edges(zone, day, query["every"])
-            found = await node.find("points", **query)
+            try:
+                found = await node.find("points", **query)
+            except ThemisServerError as error:
+                if "needs numbers, but 'level'" not in error.detail or has_levels(points, query):
+                    raise
+                continue
             assert cells_of(found, query["fill"]) == pytest.approx(expected(points, query, starts), abs=1e-5), query
             for series in found if query["fill"] != "none" else ():
                 first = starts[starts <= query["start"]][-1]
