@@ -73,6 +73,11 @@ def vertex_named_by(value: Any, namespace: str) -> str | None:
     return canonical_reference(normalized_reference(value), namespace) if value.__class__ is str else None
 
 
+def _may_end_at(vertex: str, next_targets: Targets | None) -> bool:
+    """Whether a path that is one step short of some targets may be a result."""
+    return next_targets is None or next_targets.admits(vertex)
+
+
 class _AdaptiveSearch:
     """Starts a search on indexes, and restarts it on a full scan once it visits too many edges."""
 
@@ -231,12 +236,17 @@ class TraversalOperator(_GraphOperator):
             yield from self._frontier_rows(vertex, search, first, last)
             return
         judge = None if prune is None else partial(self._evaluate_prune, prune)
-        follow = partial(self._follow, self._hop_views(tests) if tests else {})
+        views, targets_at = self._hop_views(tests) if tests else ({}, {})
+        follow = partial(self._follow, views)
         walk = Traverser(follow, self._options, last, judge, needs_single_paths=self._needs_single_paths)
-        for batch in self._batches(found for found in walk.trails(vertex) if found[0].depth >= first):
+        trails = (found for found in walk.trails(vertex) if found[0].depth >= first)
+        if targets_at:  # a search that restarts counts its rows, so they must not depend on the lookahead
+            trails = (found for found in trails if _may_end_at(found[0].vertex, targets_at.get(found[0].depth + 1)))
+        for batch in self._batches(trails):
             yield from self._rows(batch)
 
-    def _hop_views(self, tests: Sequence[HopTests]) -> dict[int | None, Neighbors]:
+    def _hop_views(self, tests: Sequence[HopTests]) -> tuple[dict[int | None, Neighbors], dict[int, Targets]]:
+        """Return the steps by depth, and the targets of those after the first."""
         views: dict[int | None, Neighbors] = {}
         targets_at: dict[int, Targets] = {}
         for (depth, scanners), test in zip(self._scanners.items(), tests, strict=True):
@@ -256,7 +266,7 @@ class TraversalOperator(_GraphOperator):
             for depth, targets in targets_at.items():
                 before = views.get(depth - 1) or views.get(None) or self._graph.neighbors
                 views[depth - 1], views[depth] = with_lookahead(before, views[depth], targets)
-        return views
+        return views, targets_at
 
     def _follow(
         self, views: Mapping[int | None, Neighbors], vertices: Sequence[str], depth: int

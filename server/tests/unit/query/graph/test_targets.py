@@ -16,6 +16,8 @@ VALUES = {
     "_id": ["'users/u0'", "'users/u2'", "URN('users/u1')", "'tasks/t1'", "'users/gone'", "u._id", "'invalid'"],
     "_key": ["'u0'", "'u2'", "CANONICAL('u1', 'key')", "'t1'", "'gone'", "u._key", "'users/u0'"],
 }
+_RESTARTS = 7876002
+"""A seed with a search that gives up its index after some rows."""
 
 
 def _condition(random):
@@ -28,7 +30,7 @@ def _condition(random):
 
 
 @pytest.mark.medium
-@pytest.mark.parametrize("seed", seeds(4))
+@pytest.mark.parametrize("seed", [*seeds(4), _RESTARTS])
 def test_rows_and_their_order_stay_the_same(seed):
     store = network(random := Random(seed))
     for _ in range(20):
