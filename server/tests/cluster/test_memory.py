@@ -80,8 +80,8 @@ def test_what_a_peer_does_not_take_is_not_kept_for_it(
     program = tmp_path / "themis-server"
     program.write_text(_PATIENT)
     program.chmod(0o700)
-    settings = {**_SMALL, "raft.log_retain_bytes": str(retain_bytes)}
-    # One shard: all that is sent waits in one queue and one log.
+    settings = {**_SMALL, "raft.log_retain_bytes": str(max(retain_bytes // 8, _MIB))}
+    # One shard: all that is sent waits in one queue and one log, which retains as much as eight.
     with Cluster.formed(tmp_path / "cluster", shards=1, settings=settings, program=str(program)) as cluster:
         leader = cluster.node(next(iter(cluster.leaders().values())) or "")
         peer, other = [node for node in cluster.nodes if node is not leader]
