@@ -11,10 +11,10 @@ from typing import Any
 
 import msgspec
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
-from themis_server.storage import attributes, values
+from themis_server.storage import attributes, exact_json, values
 
 NAMES = (
     "a",
@@ -61,7 +61,8 @@ def _stored(document: str | bytes, name: str = "") -> bytes:
 
 
 def _expected(names: Sequence[str], stored: Sequence[bytes]) -> str:
-    documents = [msgspec.json.decode(values.document_of(one)) for one in stored]
+    decode = msgspec.json.Decoder(float_hook=exact_json.parse_float).decode
+    documents = [decode(values.document_of(one)) for one in stored]
     return _exactly([tuple(document.get(name) for name in names) for document in documents])
 
 
@@ -71,6 +72,7 @@ def _exactly(rows: Sequence[tuple[Any, ...]]) -> str:
 
 @pytest.mark.slow
 @given(st.lists(_document, min_size=1, max_size=5), st.sampled_from(SETS), st.sampled_from(["", "alice"]))
+@example(['{"a":60000000000.000001}'], ["a", "b"], "")
 def test_values_are_those_of_the_whole_document(documents: list[str], names: list[str], name: str) -> None:
     stored = [_stored(document, name) for document in documents]
     reader = attributes.reader(names)
@@ -168,7 +170,7 @@ def test_whatever_is_stored_is_read_or_rejected(stored: bytes, names: list[str])
 
 _EATER = """
 import resource
-from themis_server.storage import attributes, values
+from themis_server.storage import attributes, exact_json, values
 from themis_server.worker.processes.memory import ProcessMemory
 
 reader, page, kept = attributes.READER(["a"]), [values.pack(1, b'{"a":FORM}')] * COUNT, []
