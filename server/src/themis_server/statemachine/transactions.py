@@ -437,8 +437,8 @@ class Participant:
         bytes_left = write_set.patched_bytes_max
         rows = self._entities.rows_of(write_set.writes)
         found: Iterable[bytes | None] = overlay.get_each(rows)
-        if staged is not None:
-            found = as_staged(staged.get_each([row[_ENTITY_KEY] for row in rows]), found)
+        if staged is not None and any(staged.get_each(entity_keys := [row[_ENTITY_KEY] for row in rows])):
+            found = as_staged(staged.get_each(entity_keys), found)
         for position, stored in enumerate(found):
             write, key = write_set.writes[position], rows[position]
             if write.op == APPEND:
