@@ -92,7 +92,7 @@ def test_an_image_has_the_revision_that_a_query_stores(db):
 @pytest.mark.parametrize("in_batches", [False, True])
 def test_a_large_statement_is_recorded(db, in_batches):
     since = now(db)
-    db.query("FOR n IN 0..10000 INSERT {n} INTO orders", in_batches=in_batches)
+    db.with_options(in_batches=in_batches).query("FOR n IN 0..10000 INSERT {n} INTO orders")
     assert sorted(after["n"] for _, after in images(db, since)) == list(range(10_001))
 
 
