@@ -114,6 +114,7 @@ class QuerySettings(ReadSettings, total=False):
         max_runtime_ms: Its time limit.
         memory_limit: Its memory limit in bytes.
         atomic: Whether it runs as a serializable transaction.
+        in_batches: Whether a large write commits batch by batch.
         fail_on_warning: Whether a warning fails it.
         max_warning_count: The maximum number of warnings reported.
         cache: Whether to use the result cache.
