@@ -659,6 +659,7 @@ paths:
                         highlights: {title: ['<mark>Wireless</mark> <mark>headphones</mark>'], body: []}
                     total: 1
                     facets: {brand: [{value: Acme, count: 1}]}
+                    facets_omitted: {brand: 0}
                     aql: 'LET hits = (FOR d IN @@collection SEARCH MATCH_TEXT([d.@field0, d.@field1], @query, @options) ...'
                     bind_vars: {'@collection': products, query: wireles headph}
                     warnings: []
@@ -7451,7 +7452,7 @@ components:
         array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         facets:
           type: array
-          description: The paths whose values to count among all matches. An array counts once for each distinct element.
+          description: The paths whose values to count among all matches. A path continues into arrays, and a match counts once for each distinct value.
           maxItems: 16
           items: {type: string, description: A dotted path.}
         facet_limit: {type: integer, format: int32, minimum: 1, maximum: 1000, description: 'The number of most frequent values of each facet. Default: 10.'}
@@ -7465,11 +7466,29 @@ components:
         vector_field: {type: string, minLength: 1, maxLength: 1024, description: 'The path that has the vectors. Default: `embedding`.'}
         vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: "The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."}
         metric: {description: 'The similarity metric. Default: cosine.', $ref: '#/components/schemas/VectorMetric'}
-        candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
+        candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the best documents are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
         limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}
         offset: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'The number of hits before the page. Default: 0.'}
         consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
+        min_similarity:
+          type: number
+          description: |
+            With `vector`, the least similarity by which a document is found: the cosine, the dot product, or for `l2`
+            1 / (1 + distance). A match of the text needs none. Default: any.
+        group_by:
+          type: string
+          minLength: 1
+          maxLength: 1024
+          description: |
+            A dotted path. Of the matches with one value there, only the first is a hit, and `total`, `candidates` and
+            the facets count these groups. A match without a value is a group by itself.
+        sort:
+          type: array
+          description: 'The paths to sort the matches by; a leading `-` means descending. The score breaks ties. Default: by score.'
+          maxItems: 16
+          items: {type: string, description: A dotted path.}
+        projection: {type: object, additionalProperties: {}, description: 'The parts of each document to return, as for `find`: by path, 1 to include it or 0 to exclude it, such as `{"embedding": 0}`. Default: whole documents.'}
     SearchMatch:
       type: object
       description: A document that a search found.
@@ -7504,6 +7523,10 @@ components:
           description: The warnings of the statement.
           items: {$ref: '#/components/schemas/QueryWarning'}
         stats: {description: Its execution statistics., $ref: '#/components/schemas/QueryStats'}
+        facets_omitted:
+          type: object
+          description: 'With `facets`: for each path, the number of its values beyond `facet_limit`.'
+          additionalProperties: {}
     DocumentReadOp: {type: string, enum: [find, find_one, count, translate], description: The kind of a read.}
     DocumentRead:
       type: object

@@ -355,8 +355,8 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
   readonly arrayMatching?: ArrayMatching;
 
   /**
-   * The paths whose values to count among all matches. An array counts once for
-   * each distinct element.
+   * The paths whose values to count among all matches. A path continues into
+   * arrays, and a match counts once for each distinct value.
    */
   readonly facets?: readonly string[];
 
@@ -387,9 +387,8 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
   readonly metric?: VectorMetric;
 
   /**
-   * With `vector`, how many of the best documents of each ranking are matches.
-   * All pages of a search need the same value. Default: 50, or `limit` if that
-   * is more.
+   * With `vector`, how many of the best documents are matches. All pages of a
+   * search need the same value. Default: 50, or `limit` if that is more.
    */
   readonly candidates?: number;
 
@@ -407,6 +406,33 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
    * Default: 5000.
    */
   readonly maxLagMs?: number;
+
+  /**
+   * With `vector`, the least similarity by which a document is found: the
+   * cosine, the dot product, or for `l2` 1 / (1 + distance). A match of the
+   * text needs none. Default: any.
+   */
+  readonly minSimilarity?: number;
+
+  /**
+   * A dotted path. Of the matches with one value there, only the first is a
+   * hit, and `total`, `candidates` and the facets count these groups. A match
+   * without a value is a group by itself.
+   */
+  readonly groupBy?: string;
+
+  /**
+   * The paths to sort the matches by; a leading `-` means descending. The score
+   * breaks ties. Default: by score.
+   */
+  readonly sort?: readonly string[];
+
+  /**
+   * The parts of each document to return, as for `find`: by path, 1 to include
+   * it or 0 to exclude it, such as `{"embedding": 0}`. Default: whole
+   * documents.
+   */
+  readonly projection?: Record<string, unknown>;
 }
 
 /** Options of `createNamespace`. */
@@ -3705,6 +3731,10 @@ export class OperationMethods extends AdministrativeMethods {
       "offset",
       "consistency",
       "maxLagMs",
+      "minSimilarity",
+      "groupBy",
+      "sort",
+      "projection",
     ]);
     return invoke(this.#core, "search", isSearchResponse, options, {
       body: {
@@ -3731,6 +3761,10 @@ export class OperationMethods extends AdministrativeMethods {
         offset: options.offset,
         consistency: ifDefined(checkChoice, options.consistency, "consistency", Object.values(ReadLevel)),
         max_lag_ms: options.maxLagMs,
+        min_similarity: options.minSimilarity,
+        group_by: options.groupBy,
+        sort: options.sort,
+        projection: options.projection,
         namespace: namespaceOf(this.#core, options.namespace),
       },
     });

@@ -982,8 +982,8 @@ export interface SearchRequest {
   readonly array_matching?: ArrayMatching;
 
   /**
-   * The paths whose values to count among all matches. An array counts once for
-   * each distinct element.
+   * The paths whose values to count among all matches. A path continues into
+   * arrays, and a match counts once for each distinct value.
    */
   readonly facets?: readonly string[];
 
@@ -1014,9 +1014,8 @@ export interface SearchRequest {
   readonly metric?: VectorMetric;
 
   /**
-   * With `vector`, how many of the best documents of each ranking are matches.
-   * All pages of a search need the same value. Default: 50, or `limit` if that
-   * is more.
+   * With `vector`, how many of the best documents are matches. All pages of a
+   * search need the same value. Default: 50, or `limit` if that is more.
    */
   readonly candidates?: number;
 
@@ -1034,6 +1033,33 @@ export interface SearchRequest {
    * Default: 5000.
    */
   readonly max_lag_ms?: number;
+
+  /**
+   * With `vector`, the least similarity by which a document is found: the
+   * cosine, the dot product, or for `l2` 1 / (1 + distance). A match of the
+   * text needs none. Default: any.
+   */
+  readonly min_similarity?: number;
+
+  /**
+   * A dotted path. Of the matches with one value there, only the first is a
+   * hit, and `total`, `candidates` and the facets count these groups. A match
+   * without a value is a group by itself.
+   */
+  readonly group_by?: string;
+
+  /**
+   * The paths to sort the matches by; a leading `-` means descending. The score
+   * breaks ties. Default: by score.
+   */
+  readonly sort?: readonly string[];
+
+  /**
+   * The parts of each document to return, as for `find`: by path, 1 to include
+   * it or 0 to exclude it, such as `{"embedding": 0}`. Default: whole
+   * documents.
+   */
+  readonly projection?: Record<string, unknown>;
 }
 
 /** A document that a search found. */
@@ -1160,6 +1186,12 @@ export interface SearchResponse {
 
   /** Its execution statistics. */
   readonly stats: QueryStats;
+
+  /**
+   * With `facets`: for each path, the number of its values beyond
+   * `facet_limit`.
+   */
+  readonly facets_omitted?: Record<string, unknown>;
 }
 
 /**

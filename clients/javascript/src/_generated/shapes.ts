@@ -334,6 +334,7 @@ export const isSearchResponse: Shape<SearchResponse> = record<SearchResponse>({
   bind_vars: isObject,
   warnings: list(isQueryWarning),
   stats: isQueryStats,
+  facets_omitted: optional(isObject),
 });
 
 export const isSequenceValue: Shape<SequenceValue> = record<SequenceValue>({

@@ -788,7 +788,9 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """How the filter matches arrays. Default: elements."""
 
     facets: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """The paths whose values to count among all matches. An array counts once for each distinct element."""
+    """The paths whose values to count among all matches. A path continues into arrays, and a match counts once for
+    each distinct value.
+    """
 
     facet_limit: Annotated[int, msgspec.Meta(ge=1, le=1000)] | msgspec.UnsetType = msgspec.UNSET
     """The number of most frequent values of each facet. Default: 10."""
@@ -809,8 +811,8 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The similarity metric. Default: cosine."""
 
     candidates: Annotated[int, msgspec.Meta(ge=1, le=10000)] | msgspec.UnsetType = msgspec.UNSET
-    """With `vector`, how many of the best documents of each ranking are matches. All pages of a search need the same
-    value. Default: 50, or `limit` if that is more.
+    """With `vector`, how many of the best documents are matches. All pages of a search need the same value. Default:
+    50, or `limit` if that is more.
     """
 
     limit: Annotated[int, msgspec.Meta(ge=0, le=1000)] | msgspec.UnsetType = msgspec.UNSET
@@ -824,6 +826,24 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
 
     max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
     """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+    min_similarity: float | msgspec.UnsetType = msgspec.UNSET
+    """With `vector`, the least similarity by which a document is found: the cosine, the dot product, or for `l2` 1 /
+    (1 + distance). A match of the text needs none. Default: any.
+    """
+
+    group_by: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)] | msgspec.UnsetType = msgspec.UNSET
+    """A dotted path. Of the matches with one value there, only the first is a hit, and `total`, `candidates` and the
+    facets count these groups. A match without a value is a group by itself.
+    """
+
+    sort: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """The paths to sort the matches by; a leading `-` means descending. The score breaks ties. Default: by score."""
+
+    projection: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """The parts of each document to return, as for `find`: by path, 1 to include it or 0 to exclude it, such as
+    `{"embedding": 0}`. Default: whole documents.
+    """
 
 
 class SearchMatch(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -930,6 +950,9 @@ class SearchResponse(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
 
     stats: QueryStats
     """Its execution statistics."""
+
+    facets_omitted: msgspec.Raw | None = None
+    """With `facets`: for each path, the number of its values beyond `facet_limit`."""
 
 
 class DocumentRead(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -35,7 +35,7 @@ _MEMBERS: Final = {
 _ENVELOPE_DEPTH: Final = 3
 """The levels that a body adds to the values in it."""
 
-_SORT_PATHS_MAX: Final = 16
+SORT_PATHS_MAX: Final = 16
 _read_decoder: Final = msgspec.json.Decoder(models.DocumentRead)
 _write_decoder: Final = msgspec.json.Decoder(models.DocumentWrite)
 _encode: Final = exact_json.encode
@@ -53,7 +53,7 @@ class DocumentRequestParser:
         """Parse a `DocumentRead`; `token` is the session token, if any."""
         body = decode_body(_read_decoder, raw, strict=self._strict)
         selection = self._target(body, raw)
-        check_at_most(body.sort or (), "/sort", _SORT_PATHS_MAX)
+        check_at_most(body.sort or (), "/sort", SORT_PATHS_MAX)
         check_at_most(body.fields or (), "/fields", PATHS_MAX)
         sort, projection, skip = body.sort or [], _projection(body), body.skip or 0
         if body.op == "count":
@@ -114,7 +114,12 @@ def _projection(body: models.DocumentRead) -> Projection | None:
         return None if body.fields is UNSET else parse_fields(body.fields)
     if body.fields is not UNSET:
         raise _invalid("fields and projection cannot be combined: give one of them", "projection")
-    if not isinstance(mapping := msgspec.json.decode(body.projection), dict):
+    return decode_projection(body.projection)
+
+
+def decode_projection(json: msgspec.Raw) -> Projection:
+    """Parse the member `projection`; raises invalid_body."""
+    if not isinstance(mapping := msgspec.json.decode(json), dict):
         raise _invalid('projection must be an object, such as {"password": 0}', "projection")
     return parse_projection(mapping)
 

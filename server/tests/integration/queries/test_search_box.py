@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import itertools
+import re
 from collections import Counter
 from math import dist
 from random import Random
 from typing import Any
+from unittest.mock import ANY
 
 import pytest
 
@@ -74,17 +77,18 @@ def test_totals_and_facets_count_all_matches(shop: Asking, products: list[Any], 
     wanted = facets_of(matches)
     found = search(shop, query, operator="and", filter=RECENT, facets=list(wanted), facet_limit=3, highlight=True)
     assert (found["total"], found["facets"], found["warnings"]) == (len(matches), wanted, [])
+    assert found["facets_omitted"] == {"brand": 1, "tags": 0, "about.text": 0}
     assert len(found["hits"]) == 10
     assert set(keys(found)) <= {one["_key"] for one in matches}
     marked = {"title": ["<mark>wireless</mark> <mark>headphones</mark>"], "about.text": []}
     assert found["hits"][0]["highlights"] == (marked if words else {})
     (row,) = shop.rows(found["aql"], params=found["bind_vars"])
-    assert row == {name: found[name] for name in ("hits", "total", "facets")}
+    assert row == {name: found[name] for name in ("hits", "total", "facets", "facets_omitted")}
 
 
 @pytest.mark.parametrize(("query", "vector"), [("wireless guitar", None), ("", None), ("mouse", [1, 0, 0, 0])])
 def test_pages_neither_overlap_nor_skip(shop: Asking, products: list[Any], query: str, vector: Any) -> None:
-    asked = {"vector": vector, "filter": {"year": {"$gte": 2023}}, "candidates": 60}
+    asked = {"vector": vector, "filter": {"year": {"$gte": 2023}}, "candidates": 70}
     whole = search(shop, query, limit=1000, **asked)
     assert 60 < whole["total"] == len(set(keys(whole)))
     pages = [search(shop, query, offset=offset, limit=33, **asked) for offset in range(0, whole["total"] + 1, 33)]
@@ -103,10 +107,9 @@ def test_a_vector_ranks_alone_or_is_fused(shop: Asking, products: list[Any]) -> 
     scores = Counter[str]()
     for ranking, weight in ((keys(search(shop, "wired guitar", filter=RECENT, limit=50)), 1), (nearest, 2.5)):
         scores.update({key: weight / (60 + rank) for rank, key in enumerate(ranking, 1)})
-    wanted = facets_of([recent[key] for key in scores])
-    fused = search(shop, "wired guitar", vector_weight=2.5, facets=list(wanted), facet_limit=3, limit=20, **asked)
+    fused = search(shop, "wired guitar", vector_weight=2.5, limit=20, **asked)
     assert [(hit["document"]["_key"], pytest.approx(hit["score"])) for hit in fused["hits"]] == scores.most_common(20)
-    assert (fused["total"], fused["facets"]) == (len(scores), wanted)
+    assert fused["total"] == 50
 
 
 @pytest.mark.parametrize("matching", ["whole", "elements"])
@@ -126,6 +129,61 @@ def test_a_top_ten_reads_few_documents(shop: Asking, products: list[Any], where:
     assert reads(facets=facets, highlight=True) <= 200
     reads(vector=[4, 3, 2, 1])  # the first search by vector has no index yet
     assert reads(facets=facets, vector=[1, 2, 3, 4]) <= 200
+
+
+@pytest.mark.parametrize(("query", "word"), [("guitar mouse", "mouse|guitar"), ("", "")])
+@pytest.mark.parametrize("sort", [None, ["-year", "brand"]])
+def test_groups_have_one_hit_and_count_once(
+    shop: Asking, products: list[Any], query: str, word: str, sort: Any
+) -> None:
+    asked = {"filter": RECENT, "sort": sort}
+    ranking = search(shop, query, limit=1000, **asked)["hits"]
+    matches = [hit["document"] for hit in ranking]
+    assert len(matches) == sum(
+        p["year"] >= 2020 and bool(re.search(word, f"{p['title']} {p['about']}")) for p in products
+    )
+    order = [
+        (*((-one["year"], one["brand"]) if sort else ()), -hit["score"])
+        for one, hit in zip(matches, ranking, strict=True)
+    ]
+    assert order == sorted(order)
+    firsts: dict[int, str] = {}
+    for one in matches:
+        firsts.setdefault(one["about"]["owner"], one["_key"])
+    found = search(shop, query, group_by="about.owner", facets=["tags"], offset=2, limit=7, **asked)
+    assert (keys(found), found["total"]) == (list(firsts.values())[2:9], len(firsts))
+    pairs = {(tag, one["about"]["owner"]) for one in matches for tag in one["tags"]}
+    assert {one["value"]: one["count"] for one in found["facets"]["tags"]} == Counter(tag for tag, _ in pairs)
+    assert search(shop, query, group_by="missing", **asked)["total"] == len(matches)
+    assert search(shop, "zebra", group_by="brand")["total"] == 0
+
+
+def test_a_facet_counts_what_its_filter_finds(shop: Asking) -> None:
+    red, blue = {"color": "red"}, {"color": ["blue", "red"]}
+    variants = [red, blue, [red, red, blue], [[red]], [{"color": [["red"]]}], "red", [], [{"in": [red]}], {"in": blue}]
+    store(shop, "shirts", [{"title": "shirt", "variants": one} for one in variants])
+    paths = ["variants.color", "variants.in.color", "variants.0.color"]
+    facets = search(shop, "shirt", collection="shirts", facets=paths)["facets"]
+    assert facets["variants.color"][:2] == [{"value": "red", "count": 3}, {"value": "blue", "count": 2}]
+    for path, color in itertools.product(paths, ("red", "blue")):
+        count = sum(one["count"] for one in facets[path] if one["value"] == color)
+        assert search(shop, "shirt", collection="shirts", filter={path: color})["total"] == count
+
+
+def test_a_vector_finds_only_what_is_similar_enough_and_allowed(shop: Asking, products: list[Any]) -> None:
+    target = [0.5, -1, 0, 2]
+    near = {one["_key"] for one in products if 1 / (1 + dist(one["embedding"], target)) >= 0.5}
+    asked = {"vector": target, "metric": "l2", "limit": 100}
+    assert 0 < len(near) < 100
+    assert set(keys(search(shop, "zzzzqq", min_similarity=0.5, **asked))) == near
+    assert search(shop, "zzzzqq", vector=target, min_similarity=1)["total"] == 0
+    for query, titles in (
+        ("wired -mouse -plain", {"wired headphones", "wireless headphones"}),
+        ('"plain mouse" x', {"plain mouse"}),
+    ):
+        assert {hit["document"]["title"] for hit in search(shop, query, **asked)["hits"]} == titles
+    grouped = search(shop, "guitar", group_by="year", sort=["year"], projection={"year": 1}, **asked)
+    assert [hit["document"] for hit in grouped["hits"]] == [{"_key": ANY, "year": year} for year in range(2000, 2025)]
 
 
 def test_names_and_words_stay_text(shop: Asking) -> None:
@@ -183,6 +241,13 @@ def test_an_empty_result_points_to_likely_mistakes(shop: Asking, products: list[
         {"vector": [0, 0]},
         {"vector_field": "a[*]", "vector": [1]},
         {"filter": {"a": {"$near": 1}}},
+        {"group_by": "tags[*]"},
+        {"sort": ["year"] * 17},
+        {"sort": ["a..b"]},
+        {"projection": ["title"]},
+        {"projection": {"title": 1, "year": 0}},
+        {"min_similarity": 0.5},
+        {"min_similarity": 1.5, "vector": [1, 0]},
     ],
 )
 def test_a_malformed_member_is_named(shop: Asking, products: list[Any], wrong: dict[str, Any]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import partial
+from math import inf
 from typing import Any, Final
 
 import msgspec
@@ -12,10 +13,11 @@ from msgspec import UNSET
 from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, decode_body
-from themis_server.api.document_requests import DocumentRequestParser
+from themis_server.api.document_requests import SORT_PATHS_MAX, DocumentRequestParser, decode_projection
 from themis_server.api.handlers.query import await_worker, query_response
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.coordinator.documents.keyset import parse_sort
 from themis_server.coordinator.search.request import (
     CANDIDATES,
     FIELDS_MAX,
@@ -28,6 +30,7 @@ from themis_server.coordinator.search.runner import SearchRunner
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY
+from themis_server.indexes.paths import AttributePath
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 
@@ -37,6 +40,7 @@ _FACETS_MAX: Final = 16
 _WORD_LISTS_MAX: Final = 1000
 _WEIGHT_MAX: Final = 1_000_000
 _VECTOR_FIELD: Final = "embedding"
+_SIMILARITIES: Final = {"cosine": (-1, 1), "dot": (-inf, inf), "l2": (0, 1)}
 
 _decoder: Final = msgspec.json.Decoder(models.SearchRequest)
 
@@ -70,6 +74,9 @@ class SearchHandlers:
             highlight=bool(body.highlight),
             offset=body.offset or 0,
             limit=limit,
+            group_by=None if body.group_by is UNSET else _single_path(body.group_by, "group_by"),
+            sort=parse_sort(_at_most(body, "sort", SORT_PATHS_MAX)),
+            projection=None if body.projection is UNSET else decode_projection(body.projection),
         )
         call.use(search.selection.collection.namespace)
         options = models.QueryOptions(consistency=body.consistency, max_lag_ms=body.max_lag_ms)
@@ -109,17 +116,28 @@ def _options(body: models.SearchRequest) -> dict[str, Any]:
 
 def _vector(body: models.SearchRequest, limit: int) -> VectorRanking | None:
     if body.vector is UNSET:
+        if body.min_similarity is not UNSET:
+            raise _invalid("min_similarity has no effect without a vector: give one, or remove it", "min_similarity")
         return None
     check_count(body.vector, "/vector", DIMENSIONS_MAX)
     metric = body.metric or "cosine"
     if metric == "cosine" and not any(body.vector):
         raise _invalid("cosine similarity is undefined for a zero vector: use the metric l2 or dot", "vector")
-    path = parse_path(body.vector_field or _VECTOR_FIELD, "/vector_field")
+    least = None if body.min_similarity is UNSET else body.min_similarity
+    low, high = _SIMILARITIES[metric]
+    if least is not None and not low <= least <= high:
+        problem = f"min_similarity is {least}, but a similarity by {metric} is from {low} to {high}"
+        raise _invalid(f"{problem}: give a number in that range", "min_similarity")
+    path = _single_path(body.vector_field or _VECTOR_FIELD, "vector_field")
+    candidates = body.candidates or max(limit, CANDIDATES)
+    return VectorRanking(body.vector, path, metric, body.vector_weight or 1, candidates, least)
+
+
+def _single_path(text: str, member: str) -> AttributePath:
+    path = parse_path(text, f"/{member}")
     if not all(isinstance(step, str) for step in path):
-        raise _invalid(
-            f"{body.vector_field!r:.100} leads into an array: name an attribute with one vector", "vector_field"
-        )
-    return VectorRanking(body.vector, path, metric, body.vector_weight or 1, body.candidates or max(limit, CANDIDATES))
+        raise _invalid(f"{text!r:.100} leads into an array: name an attribute with one value", member)
+    return path
 
 
 def _at_most(body: models.SearchRequest, member: str, most: int) -> list[Any]:

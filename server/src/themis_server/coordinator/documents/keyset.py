@@ -33,9 +33,18 @@ class SortField(NamedTuple):
         """Return the AQL for its value in the document `d`."""
         return f"d.{params.bind(self.names)}" if self.names else "RIGHT(REFERENCE(d._id), 36)"
 
+    def sort_key(self, params: BindParameters) -> str:
+        """Return it as a key of a SORT."""
+        return self.expression(params) + (" DESC" if self.descending else "")
+
     def value(self, document: dict[str, Any]) -> Any:
         """Return its value in a document."""
         return member_at(document, self.names) if self.names else key_of(document["_key"]).uuid
+
+
+def parse_sort(sort: Sequence[str]) -> list[SortField]:
+    """Parse paths, of which those with a leading `-` descend; raises invalid_body."""
+    return [SortField(parse_path(text.removeprefix("-"), "/sort"), text.startswith("-")) for text in sort]
 
 
 class KeysetOrder:
@@ -43,7 +52,7 @@ class KeysetOrder:
 
     def __init__(self, sort: Sequence[str], scope: object, *, by_uuid: bool = False) -> None:
         """A cursor is valid only for the same `sort` and `scope`. Raises invalid_body."""
-        fields = [SortField(parse_path(text.removeprefix("-"), "/sort"), text.startswith("-")) for text in sort]
+        fields = parse_sort(sort)
         if by_uuid:
             fields.append(SortField([], descending=False))
         elif all([field.names != ["_key"] for field in fields]):
@@ -53,8 +62,7 @@ class KeysetOrder:
 
     def sort_clause(self, params: BindParameters) -> str:
         """Return the SORT of the documents `d`."""
-        keys = [field.expression(params) + (" DESC" if field.descending else "") for field in self.fields]
-        return f"\n  SORT {', '.join(keys)}"
+        return f"\n  SORT {', '.join([field.sort_key(params) for field in self.fields])}"
 
     def filter_after(self, cursor: str, params: BindParameters) -> str:
         """Return the FILTER for the documents after a cursor; raises invalid_cursor.

@@ -69,7 +69,7 @@ def find(
         text += order.filter_after(after, params)
     if sort or skip or limit is not None:
         text += order.sort_clause(params)
-    row = _row(selection, order.fields[: len(sort)], projection, params)
+    row = result_row(selection, order.fields[: len(sort)], projection, params)
     if limit is None:
         text += _limit(skip, _ALL_ROWS, params) if skip else ""
         return DocumentStatement(collection, f"{text}\n  RETURN {row}", params.values, "documents")
@@ -89,7 +89,9 @@ def find_one(
     order = KeysetOrder(sort, None, by_uuid=not selection.where and not sort)
     if sort or skip:
         text += order.sort_clause(params)
-    text += f"{_limit(skip, 1, params)}\n  RETURN {_row(selection, order.fields[: len(sort)], projection, params)}"
+    text += (
+        f"{_limit(skip, 1, params)}\n  RETURN {result_row(selection, order.fields[: len(sort)], projection, params)}"
+    )
     return DocumentStatement(selection.collection, text, params.values, "documents")
 
 
@@ -144,7 +146,10 @@ def _limit(skip: int, rows: int, params: BindParameters) -> str:
     return f"\n  LIMIT {params.bind(skip)}, {rows}" if skip else f"\n  LIMIT {rows}"
 
 
-def _row(selection: Selection, sort: Sequence[SortField], projection: Projection | None, params: BindParameters) -> str:
+def result_row(
+    selection: Selection, sort: Sequence[SortField], projection: Projection | None, params: BindParameters
+) -> str:
+    """Return the AQL for what is returned of the document `d`. It fails if that was sorted by an array."""
     row = "d" if projection is None else projection.expression(params)
     if not sort or selection.array_matching == "whole":
         return row

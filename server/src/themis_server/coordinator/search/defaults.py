@@ -19,7 +19,7 @@ def with_defaults(search: Search, collection: Collection) -> Search:
     """Return a search with fields and an analyzer. Raises invalid_body if it has a text and they are unclear."""
     if search.has_text:
         return _with_fields(search, collection)
-    if search.vector is None and (search.facets or search.selection.where):
+    if search.vector is None and (search.facets or search.selection.where or search.group_by or search.sort):
         with suppress(ThemisServerError):  # without fields, a blank search scans instead of using a text index
             return _with_fields(search, collection)
     return search._replace(fields=())

@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Literal, NamedTuple
 
+from themis_server.coordinator.documents.keyset import SortField
+from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.statements import Selection
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.paths import AttributePath, PathStep
@@ -36,7 +38,8 @@ class VectorRanking(NamedTuple):
     metric: Metric
     weight: float
     candidates: int
-    """How many documents it takes from each ranking. It does not depend on the offset, so pages fit together."""
+    """How many documents or groups are matches. It does not depend on the offset, so pages fit together."""
+    min_similarity: float | None = None
 
 
 class Search(NamedTuple):
@@ -54,6 +57,9 @@ class Search(NamedTuple):
     highlight: bool
     offset: int
     limit: int
+    group_by: AttributePath | None = None
+    sort: Sequence[SortField] = ()
+    projection: Projection | None = None
 
     @property
     def has_text(self) -> bool:

@@ -17,6 +17,7 @@ from themis_server.coordinator.search.defaults import with_defaults
 from themis_server.coordinator.search.request import Search
 from themis_server.coordinator.search.statement import SAMPLE_SIZE, compile_field_check, compile_search
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.query.errors import Number
 from themis_server.security.rights import Principal
@@ -26,6 +27,7 @@ class _Row(msgspec.Struct):
     hits: Raw
     total: int
     facets: Raw = Raw()
+    facets_omitted: Raw = Raw()
 
 
 class _Extra(msgspec.Struct):
@@ -60,6 +62,8 @@ class SearchRunner:
     ) -> FirstResponse:
         """Run a search; `request_of` adds the caller's consistency and the node's limits to its statement."""
         handle = await self._gateway.resolve(search.selection.collection, Action.READ, principal=principal)
+        if search.group_by:  # an older node that the statement is forwarded to lacks UNIQUE_BY
+            self._gateway.require(Feature.GROUPED_SEARCHES)
         search = with_defaults(search, handle.collection)
         statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)
@@ -74,7 +78,7 @@ class SearchRunner:
         response = {
             "hits": row.hits,
             "total": row.total,
-            **({"facets": row.facets} if search.facets else {}),
+            **({"facets": row.facets, "facets_omitted": row.facets_omitted} if search.facets else {}),
             "aql": statement.text,
             "bind_vars": Raw(request.params),
             "warnings": warnings,

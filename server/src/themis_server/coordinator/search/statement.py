@@ -1,4 +1,4 @@
-"""Compiles a search to one AQL statement, whose only row has `hits`, `total` and perhaps `facets`."""
+"""Compiles a search to one AQL statement, whose only row has `hits`, `total` and perhaps the facets."""
 
 from __future__ import annotations
 
@@ -7,11 +7,15 @@ from itertools import groupby
 from textwrap import indent
 from typing import Any, Final
 
+import msgspec
+
 from themis_server.coordinator import document_filters
-from themis_server.coordinator.documents.statements import DocumentStatement
+from themis_server.coordinator.documents.statements import DocumentStatement, result_row
 from themis_server.coordinator.search.request import Search, VectorRanking
 from themis_server.indexes.paths import AttributePath
 from themis_server.query.filters.aql import BindParameters, filter_clauses
+from themis_server.query.filters.conditions import position_of
+from themis_server.query.fulltext.search_box import SearchOptions, restrictions
 
 MEASURES: Final = {
     "cosine": ("APPROX_NEAR_COSINE", "DESC", "near"),
@@ -20,6 +24,8 @@ MEASURES: Final = {
 }
 """For each metric: the AQL function, the sort direction, and a score that is higher for nearer vectors."""
 SAMPLE_SIZE: Final = 50
+_FAR: Final = 1e300
+_RETURN_MATCH: Final = "\n  RETURN match"
 
 
 def compile_search(search: Search) -> DocumentStatement:
@@ -55,21 +61,17 @@ class _Compiler:
         search = self._search
         if search.vector is None:
             matches = self._matches()
-            # A blank search without a filter takes the first documents of a scan.
-            is_ranked = search.has_text or bool(search.fields and self._filters)
-            ranked, score = (self._by_text(), "BM25(d)") if is_ranked else (self._scan(), "0")
-            self._let("total", f"{matches}\n  COLLECT WITH COUNT INTO n\n  RETURN n")
-            total = "FIRST(total)"
+            self._let("total", f"{matches}\n{self._total()}")
+            total, (ranked, score) = "FIRST(total)", self._ranked()
         else:
             self._let("matches", self._candidates(search.vector))
-            matches = ranked = "FOR match IN matches\n  LET d = match.document"
-            score, total = "match.score", "LENGTH(matches)"
+            matches = "FOR match IN matches\n  LET d = match.document"
+            total, score = "LENGTH(matches)", "match.score"
+            ranked = matches + (self._sort("match.score DESC") if search.sort else "")
         page = f"LIMIT {self._bind('offset', search.offset)}, {self._bind('limit', search.limit)}"
-        self._let("hits", f"{ranked}\n  {page}\n  RETURN {{document: d, score: {score}{self._highlights()}}}")
-        for at, path in enumerate(search.facets.values()):
-            self._let(f"facet{at}", self._facet(matches, self._path(f"facet{at}", path)))
-        counts = ", ".join([f"facet{at}" for at in range(len(search.facets))])
-        facets = f", facets: ZIP({self._bind('facets', list(search.facets))}, [{counts}])" if counts else ""
+        document = result_row(search.selection, search.sort, search.projection, BindParameters(self._params))
+        self._let("hits", f"{ranked}\n  {page}\n  RETURN {{document: {document}, score: {score}{self._highlights()}}}")
+        facets = self._facets(matches)
         return "\n".join([*self._lines, f"RETURN {{hits, total: {total}{facets}}}"])
 
     def _scan(self) -> str:
@@ -82,42 +84,122 @@ class _Compiler:
         paths = ", ".join(self.fields())
         return f"FOR d IN @@collection\n  SEARCH MATCH_TEXT([{paths}], {self._text()}){self._filters}"
 
-    def _by_text(self) -> str:
-        """Return those documents best first. Ties stay in scan order, which needs no column file."""
-        return f"{self._matches()}\n  SORT BM25(d) DESC"
+    def _ranked(self) -> tuple[str, str]:
+        """Return the loop over the hits `d` of a search without a vector, and the expression for their score."""
+        search = self._search
+        # Ties stay in scan order, which needs no column file. So a blank search may simply begin a scan.
+        if search.has_text or (search.fields and (self._filters or search.sort or search.group_by)):
+            ranked, score = self._matches() + self._sort("BM25(d) DESC"), "BM25(d)"
+        else:
+            ranked, score = self._scan() + self._sort(), "0"
+        if search.group_by is None:
+            return ranked, score
+        firsts = self._best(ranked, score, self._bind("groups", search.offset + search.limit))
+        return f"{firsts.removesuffix(_RETURN_MATCH)}\n  LET d = match.document", "match.score"
+
+    def _sort(self, *last: str) -> str:
+        keys = [*[field.sort_key(BindParameters(self._params)) for field in self._search.sort], *last]
+        return f"\n  SORT {', '.join(keys)}" if keys else ""
+
+    def _best(self, ranked: str, score: str, count: str) -> str:
+        """Return the query for the first documents of a loop with their scores; only one of each group."""
+        if (group := self._group()) is None:
+            return f"{ranked}\n  LIMIT {count}\n  RETURN {{document: d, score: {score}}}"
+        rows = indent(f"{ranked}\n  RETURN {{document: d, score: {score}, group: {group}}}", "  ")
+        return f'FOR match IN UNIQUE_BY((\n{rows}), "group", {count}){_RETURN_MATCH}'
+
+    def _group(self) -> str | None:
+        return None if (path := self._search.group_by) is None else self._path("group_by", path)
 
     def _candidates(self, vector: VectorRanking) -> str:
         """Return the query for the best documents by similarity, or by both rankings, with their scores."""
-        function, direction, score = MEASURES[vector.metric]
-        limit = f"LIMIT {self._bind('candidates', vector.candidates)}"
-        stored, target = self._path("vector_field", vector.path), self._bind("vector", vector.target)
-        nearest = (
-            f"{self._scan()}\n"
-            f"  LET near = {function}({stored}, {target})\n"
-            f"  FILTER IS_NUMBER(near)\n  SORT near {direction}\n  {limit}"
-        )
+        count = self._bind("candidates", vector.candidates)
+        _, direction, score = MEASURES[vector.metric]
+        nearest = self._best(f"{self._similar(vector)}\n  SORT near {direction}", score, count)
         if not self._search.has_text:
-            return f"{nearest}\n  RETURN {{document: d, score: {score}}}"
-        self._let("by_text", f"{self._by_text()}\n  {limit}\n  RETURN d")
-        self._let("by_vector", f"{nearest}\n  RETURN d")
+            return nearest
+        self._let("by_text", self._best(f"{self._matches()}\n  SORT BM25(d) DESC", "BM25(d)", count))
+        self._let("by_vector", nearest)
+        return self._best(self._fused(vector), "fused.score", count)
+
+    def _fused(self, vector: VectorRanking) -> str:
+        """Return the loop over the documents `d` of both rankings, by descending `fused.score`."""
         # Reading a document again by its key could find it deleted, or outside the filter.
-        self._lines += ["LET found = APPEND(by_text, by_vector)", "LET documents = ZIP(found[*]._key, found)"]
+        self._lines += [
+            "LET found = APPEND(by_text, by_vector)[*].document",
+            "LET documents = ZIP(found[*]._key, found)",
+        ]
         weights = f"[1, {self._bind('vector_weight', vector.weight)}]"
         return (
-            f"FOR fused IN RANK_FUSION([by_text[*]._key, by_vector[*]._key], {weights})\n"
-            "  RETURN {document: documents[fused.value], score: fused.score}"
+            f"FOR fused IN RANK_FUSION([by_text[*].document._key, by_vector[*].document._key], {weights})\n"
+            "  LET d = documents[fused.value]"
         )
 
-    def _facet(self, matches: str, path: str) -> str:
-        """Group by whole values first: a column file answers that, and only the distinct arrays are taken apart."""
+    def _similar(self, vector: VectorRanking) -> str:
+        """Return the loop over the documents `d` that the vector can find, with their measure `near`."""
+        search, function = self._search, MEASURES[vector.metric][0]
+        stored, target = self._path("vector_field", vector.path), self._bind("vector", vector.target)
+        text = f"{self._scan()}\n  LET near = {function}({stored}, {target})\n  FILTER IS_NUMBER(near)"
+        if vector.metric == "l2" and vector.min_similarity:
+            text += f"\n  FILTER near <= {self._bind('max_distance', min(1 / vector.min_similarity - 1, _FAR))}"
+        elif vector.metric != "l2" and vector.min_similarity is not None:
+            text += f"\n  FILTER near >= {self._bind('min_similarity', vector.min_similarity)}"
+        if required := restrictions(search.query, msgspec.convert(search.options, SearchOptions)):
+            arguments = f"{self._bind('restrictions', required)}, {self._options()}"
+            text += f"\n  FILTER MATCH_TEXT([{', '.join(self.fields())}], {arguments})"
+        return text
+
+    def _total(self) -> str:
+        if (group := self._group()) is None:
+            return "  COLLECT WITH COUNT INTO n\n  RETURN n"
         return (
-            f"{matches}\n  COLLECT stored = {path} WITH COUNT INTO n\n"
-            "  FOR element IN IS_ARRAY(stored) ? UNIQUE(FLATTEN(stored, 16)) : [stored]\n"
-            "    FILTER element != null\n"
-            "    COLLECT value = element AGGREGATE count = SUM(n)\n"
-            f"    SORT count DESC, value\n    LIMIT {self._bind('facet_limit', self._search.facet_limit)}\n"
-            "    RETURN {value, count}"
+            f"  COLLECT group = {group} WITH COUNT INTO n\n"
+            "  COLLECT AGGREGATE groups = SUM(group == null ? n : 1)\n  RETURN groups || 0"
         )
+
+    def _facets(self, matches: str) -> str:
+        """Count the values of each facet, and return the members of the result that have them."""
+        search = self._search
+        if not search.facets:
+            return ""
+        for at, path in enumerate(search.facets.values()):
+            self._let(f"facet{at}", f"{matches}\n{self._facet(f'facet{at}', path)}")
+        self._lines.append(f"LET facets = [{', '.join([f'facet{at}' for at in range(len(search.facets))])}]")
+        names, limit = self._bind("facets", list(search.facets)), self._bind("facet_limit", search.facet_limit)
+        return (
+            f",\n  facets: ZIP({names}, facets[* RETURN SLICE(CURRENT, 0, {limit})]),"
+            f"\n  facets_omitted: ZIP({names}, facets[* RETURN MAX([LENGTH(CURRENT) - {limit}, 0])])"
+        )
+
+    def _facet(self, name: str, path: AttributePath) -> str:
+        """Group by whole attributes first: a column file answers that, and only the distinct ones are taken apart."""
+        group, stored = self._group(), self._path(name, path[:1])
+        text = (
+            f"  COLLECT stored = {stored}{f', group = {group}' if group else ''} WITH COUNT INTO n\n"
+            f"  FOR element IN {self._elements(name, path)}\n    FILTER element != null\n"
+        )
+        if group is None:
+            text += "    COLLECT value = element AGGREGATE count = SUM(n)\n"
+        else:
+            text += (
+                "    COLLECT member = element, owner = group AGGREGATE members = SUM(n)\n"
+                "    COLLECT value = member AGGREGATE count = SUM(owner == null ? members : 1)\n"
+            )
+        return f"{text}    SORT count DESC, value\n    RETURN {{value, count}}"
+
+    def _elements(self, name: str, path: AttributePath) -> str:
+        """Return the distinct values at a path whose first attribute is `stored`. Like a filter, it enters arrays."""
+        if len(path) == 1:
+            return "IS_ARRAY(stored) ? UNIQUE(stored) : [stored]"
+        values = "[stored]"
+        for at, step in enumerate(path[1:], 1):
+            if step is None:
+                values = f"FLATTEN({values})"
+            else:
+                is_position = isinstance(step, int) or position_of(step) is not None
+                parents = f"({values})" if is_position else f"FLATTEN({values})"
+                values = f"{parents}[* RETURN CURRENT[{self._bind(f'{name}_{at}', step)}]]"
+        return f"UNIQUE(FLATTEN({values}))"
 
     def _highlights(self) -> str:
         search = self._search
@@ -135,11 +217,14 @@ class _Compiler:
 
     def _text(self) -> str:
         """Return the arguments that `MATCH_TEXT` and `HIGHLIGHT` share."""
+        return f"{self._bind('query', self._search.query)}, {self._options()}"
+
+    def _options(self) -> str:
         search = self._search
         options = {**search.options, "weights": [field.weight for field in search.fields]}
         if not search.has_text:
             options["matchEmpty"] = True
-        return f"{self._bind('query', search.query)}, {self._bind('options', options)}"
+        return self._bind("options", options)
 
     def _path(self, name: str, path: AttributePath) -> str:
         """Return the expression for a path in `d`. Each run of attribute names is one bind parameter."""

@@ -175,6 +175,12 @@ class SearchBox:
         )
 
 
+def restrictions(text: str, options: SearchOptions) -> str:
+    """Return the phrases and exclusions of a text, as a text. They hold also for what is found by other means."""
+    parts = [part for part in _PARTS.finditer(text) if part[1] or part[2]]
+    return " ".join([part[0] for part in parts if query_terms(part[2] or part[3] or "", options.analyzer)])
+
+
 def _spellings(word: str, *, has_typos: bool, is_prefix: bool) -> Iterator[tuple[Term, float]]:
     yield word, _SPELLING
     if len(word) > PATTERN_LENGTH_MAX:

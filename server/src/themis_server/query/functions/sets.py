@@ -10,16 +10,36 @@ from itertools import chain
 from typing import Any
 
 from themis_server.query.errors import Number
-from themis_server.query.functions.arguments import warn_not_array
+from themis_server.query.functions.arguments import warn_invalid, warn_not_array
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
-from themis_server.query.values.arrays import distinct, keys_of, ordered
+from themis_server.query.values.arrays import distinct, key_of, keys_of, ordered
 
 
 @function("UNIQUE", examples={"UNIQUE([1, 2, 1, 3])": "[1, 2, 3]"})
 def unique(run: Run, array: Any) -> Any:
     """Return an array without its duplicates."""
     return distinct(array) if array.__class__ is list else warn_not_array(run, "UNIQUE", array)
+
+
+@function(
+    "UNIQUE_BY",
+    examples={
+        'UNIQUE_BY([{a: 1, b: 1}, {a: 1, b: 2}, {b: 3}, {b: 4}], "a")[*].b': "[1, 3, 4]",
+        'UNIQUE_BY([{a: 1}, {a: 1}, {a: 2}, {a: 3}], "a", 2)[*].a': "[1, 2]",
+    },
+)
+def unique_by(run: Run, array: Any, attribute: Any, limit: Any = None) -> Any:
+    """Return the first element for each value of an attribute, and all where it is null; at most `limit` in all."""
+    if array.__class__ is not list:
+        return warn_not_array(run, "UNIQUE_BY", array)
+    if attribute.__class__ is not str or not (limit is None or (limit.__class__ is int and limit >= 0)):
+        return warn_invalid(run, "UNIQUE_BY", "expected the name of an attribute, and a whole number from 0")
+    firsts: dict[Any, Any] = {}
+    for element in array:
+        value = element.get(attribute) if isinstance(element, dict) else None
+        firsts.setdefault(object() if value is None else key_of(value), element)
+    return list(firsts.values())[:limit]
 
 
 @function("COUNT_DISTINCT", "COUNT_UNIQUE", examples={"COUNT_DISTINCT([1, 2, 1])": "2"})

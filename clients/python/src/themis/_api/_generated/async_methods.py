@@ -2732,6 +2732,10 @@ class AsyncOperationMethods(AsyncAdminMethods):
         offset: int | None = None,
         consistency: ReadLevel | None = None,
         max_lag_ms: int | None = None,
+        min_similarity: float | None = None,
+        group_by: str | None = None,
+        sort: list[str] | Array | None = None,
+        projection: dict[str, Any] | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> SearchResponse:
@@ -2756,19 +2760,28 @@ class AsyncOperationMethods(AsyncAdminMethods):
             stop_words: Words of the query to ignore.
             filter: The conditions, as for `find`. Default: all documents.
             array_matching: How the filter matches arrays. Default: elements.
-            facets: The paths whose values to count among all matches. An array counts once for each distinct element.
+            facets: The paths whose values to count among all matches. A path continues into arrays, and a match counts
+                once for each distinct value.
             facet_limit: The number of most frequent values of each facet. Default: 10.
             highlight: Whether each hit has the fragments of its fields that match. Default: false.
             vector: A vector to rank by similarity as well. With a blank query, it alone ranks.
             vector_field: The path that has the vectors. Default: `embedding`.
             vector_weight: The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
             metric: The similarity metric. Default: cosine.
-            candidates: With `vector`, how many of the best documents of each ranking are matches. All pages of a search
-                need the same value. Default: 50, or `limit` if that is more.
+            candidates: With `vector`, how many of the best documents are matches. All pages of a search need the same
+                value. Default: 50, or `limit` if that is more.
             limit: The size of the page. Default: 10.
             offset: The number of hits before the page. Default: 0.
             consistency: The read consistency level. Default: strong.
             max_lag_ms: With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.
+            min_similarity: With `vector`, the least similarity by which a document is found: the cosine, the dot
+                product, or for `l2` 1 / (1 + distance). A match of the text needs none. Default: any.
+            group_by: A dotted path. Of the matches with one value there, only the first is a hit, and `total`,
+                `candidates` and the facets count these groups. A match without a value is a group by itself.
+            sort: The paths to sort the matches by; a leading `-` means descending. The score breaks ties. Default: by
+                score.
+            projection: The parts of each document to return, as for `find`: by path, 1 to include it or 0 to exclude
+                it, such as `{"embedding": 0}`. Default: whole documents.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2809,6 +2822,10 @@ class AsyncOperationMethods(AsyncAdminMethods):
                     if consistency is None
                     else check_choice(consistency, "consistency", ("strong", "bounded", "eventual", "snapshot")),
                     max_lag_ms=max_lag_ms,
+                    min_similarity=min_similarity,
+                    group_by=group_by,
+                    sort=None if sort is None else as_builtin(sort),
+                    projection=projection,
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

@@ -136,6 +136,10 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
     request.member("offset", arguments.offset(), null);
     request.member("consistency", arguments.consistency(), null);
     request.member("max_lag_ms", RequestBuilder.millis(arguments.maxLag()), null);
+    request.member("min_similarity", arguments.minSimilarity(), null);
+    request.member("group_by", arguments.groupBy(), null);
+    request.member("sort", arguments.sort(), null);
+    request.member("projection", arguments.projection(), null);
     request.namespace();
     return run(() -> request.send(core(), SearchResponse.class));
   }

@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.ReadLevel;
@@ -46,6 +47,10 @@ public final class SearchOptions {
   private final @Nullable Integer offset;
   private final @Nullable ReadLevel consistency;
   private final @Nullable Duration maxLag;
+  private final @Nullable Double minSimilarity;
+  private final @Nullable String groupBy;
+  private final @Nullable List<String> sort;
+  private final @Nullable ObjectNode projection;
 
   private SearchOptions(Builder builder) {
     fields = builder.fields;
@@ -69,6 +74,10 @@ public final class SearchOptions {
     offset = builder.offset;
     consistency = builder.consistency;
     maxLag = builder.maxLag;
+    minSimilarity = builder.minSimilarity;
+    groupBy = builder.groupBy;
+    sort = builder.sort;
+    projection = builder.projection;
   }
 
   /**
@@ -165,8 +174,8 @@ public final class SearchOptions {
   }
 
   /**
-   * The paths whose values to count among all matches. An array counts once for each distinct
-   * element.
+   * The paths whose values to count among all matches. A path continues into arrays, and a match
+   * counts once for each distinct value.
    *
    * @return the value, or null if unset
    */
@@ -229,8 +238,8 @@ public final class SearchOptions {
   }
 
   /**
-   * With {@code vector}, how many of the best documents of each ranking are matches. All pages of a
-   * search need the same value. Default: 50, or {@code limit} if that is more.
+   * With {@code vector}, how many of the best documents are matches. All pages of a search need the
+   * same value. Default: 50, or {@code limit} if that is more.
    *
    * @return the value, or null if unset
    */
@@ -274,6 +283,47 @@ public final class SearchOptions {
     return maxLag;
   }
 
+  /**
+   * With {@code vector}, the least similarity by which a document is found: the cosine, the dot
+   * product, or for {@code l2} 1 / (1 + distance). A match of the text needs none. Default: any.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Double minSimilarity() {
+    return minSimilarity;
+  }
+
+  /**
+   * A dotted path. Of the matches with one value there, only the first is a hit, and {@code total},
+   * {@code candidates} and the facets count these groups. A match without a value is a group by
+   * itself.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable String groupBy() {
+    return groupBy;
+  }
+
+  /**
+   * The paths to sort the matches by; a leading {@code -} means descending. The score breaks ties.
+   * Default: by score.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable List<String> sort() {
+    return sort;
+  }
+
+  /**
+   * The parts of each document to return, as for {@code find}: by path, 1 to include it or 0 to
+   * exclude it, such as {@code {"embedding": 0}}. Default: whole documents.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable ObjectNode projection() {
+    return projection;
+  }
+
   /** A builder for {@link SearchOptions}. */
   public static final class Builder {
 
@@ -298,6 +348,10 @@ public final class SearchOptions {
     private @Nullable Integer offset;
     private @Nullable ReadLevel consistency;
     private @Nullable Duration maxLag;
+    private @Nullable Double minSimilarity;
+    private @Nullable String groupBy;
+    private @Nullable List<String> sort;
+    private @Nullable ObjectNode projection;
 
     private Builder() {}
 
@@ -416,8 +470,8 @@ public final class SearchOptions {
     }
 
     /**
-     * The paths whose values to count among all matches. An array counts once for each distinct
-     * element.
+     * The paths whose values to count among all matches. A path continues into arrays, and a match
+     * counts once for each distinct value.
      *
      * @param facets the value
      * @return this builder
@@ -504,8 +558,8 @@ public final class SearchOptions {
     }
 
     /**
-     * With {@code vector}, how many of the best documents of each ranking are matches. All pages of
-     * a search need the same value. Default: 50, or {@code limit} if that is more.
+     * With {@code vector}, how many of the best documents are matches. All pages of a search need
+     * the same value. Default: 50, or {@code limit} if that is more.
      *
      * @param candidates the value
      * @return this builder
@@ -556,6 +610,55 @@ public final class SearchOptions {
      */
     public Builder maxLag(Duration maxLag) {
       this.maxLag = maxLag;
+      return this;
+    }
+
+    /**
+     * With {@code vector}, the least similarity by which a document is found: the cosine, the dot
+     * product, or for {@code l2} 1 / (1 + distance). A match of the text needs none. Default: any.
+     *
+     * @param minSimilarity the value
+     * @return this builder
+     */
+    public Builder minSimilarity(double minSimilarity) {
+      this.minSimilarity = minSimilarity;
+      return this;
+    }
+
+    /**
+     * A dotted path. Of the matches with one value there, only the first is a hit, and {@code
+     * total}, {@code candidates} and the facets count these groups. A match without a value is a
+     * group by itself.
+     *
+     * @param groupBy the value
+     * @return this builder
+     */
+    public Builder groupBy(String groupBy) {
+      this.groupBy = groupBy;
+      return this;
+    }
+
+    /**
+     * The paths to sort the matches by; a leading {@code -} means descending. The score breaks
+     * ties. Default: by score.
+     *
+     * @param sort the value
+     * @return this builder
+     */
+    public Builder sort(List<String> sort) {
+      this.sort = List.copyOf(sort);
+      return this;
+    }
+
+    /**
+     * The parts of each document to return, as for {@code find}: by path, 1 to include it or 0 to
+     * exclude it, such as {@code {"embedding": 0}}. Default: whole documents.
+     *
+     * @param projection the value
+     * @return this builder
+     */
+    public Builder projection(ObjectNode projection) {
+      this.projection = projection;
       return this;
     }
 

@@ -43,6 +43,10 @@ final class CollectionRequests {
     request.member("offset", arguments.offset(), null);
     request.member("consistency", arguments.consistency(), null);
     request.member("max_lag_ms", RequestBuilder.millis(arguments.maxLag()), null);
+    request.member("min_similarity", arguments.minSimilarity(), null);
+    request.member("group_by", arguments.groupBy(), null);
+    request.member("sort", arguments.sort(), null);
+    request.member("projection", arguments.projection(), null);
     request.namespace();
     return request;
   }

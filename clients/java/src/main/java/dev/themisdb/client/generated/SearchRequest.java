@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param stopWords words of the query to ignore; null if absent
  * @param filter the conditions, as for {@code find}. Default: all documents; null if absent
  * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
- * @param facets the paths whose values to count among all matches. An array counts once for each
- *     distinct element; null if absent
+ * @param facets the paths whose values to count among all matches. A path continues into arrays,
+ *     and a match counts once for each distinct value; null if absent
  * @param facetLimit the number of most frequent values of each facet. Default: 10; null if absent
  * @param highlight whether each hit has the fragments of its fields that match. Default: false;
  *     null if absent
@@ -42,14 +42,24 @@ import org.jspecify.annotations.Nullable;
  * @param vectorWeight the weight of the ranking by similarity in rank fusion, where the text's is
  *     1. Default: 1; null if absent
  * @param metric the similarity metric. Default: cosine; null if absent
- * @param candidates with {@code vector}, how many of the best documents of each ranking are
- *     matches. All pages of a search need the same value. Default: 50, or {@code limit} if that is
- *     more; null if absent
+ * @param candidates with {@code vector}, how many of the best documents are matches. All pages of a
+ *     search need the same value. Default: 50, or {@code limit} if that is more; null if absent
  * @param limit the size of the page. Default: 10; null if absent
  * @param offset the number of hits before the page. Default: 0; null if absent
  * @param consistency the read consistency level. Default: strong; null if absent
  * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
  *     Default: 5000; null if absent
+ * @param minSimilarity with {@code vector}, the least similarity by which a document is found: the
+ *     cosine, the dot product, or for {@code l2} 1 / (1 + distance). A match of the text needs
+ *     none. Default: any; null if absent
+ * @param groupBy a dotted path. Of the matches with one value there, only the first is a hit, and
+ *     {@code total}, {@code candidates} and the facets count these groups. A match without a value
+ *     is a group by itself; null if absent
+ * @param sort the paths to sort the matches by; a leading {@code -} means descending. The score
+ *     breaks ties. Default: by score; null if absent
+ * @param projection the parts of each document to return, as for {@code find}: by path, 1 to
+ *     include it or 0 to exclude it, such as {@code {"embedding": 0}}. Default: whole documents;
+ *     null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SearchRequest(
@@ -76,7 +86,11 @@ public record SearchRequest(
     @Nullable Integer limit,
     @Nullable Integer offset,
     @Nullable ReadLevel consistency,
-    @JsonProperty("max_lag_ms") @Nullable Long maxLagMs) {
+    @JsonProperty("max_lag_ms") @Nullable Long maxLagMs,
+    @JsonProperty("min_similarity") @Nullable Double minSimilarity,
+    @JsonProperty("group_by") @Nullable String groupBy,
+    @Nullable List<String> sort,
+    @Nullable ObjectNode projection) {
   /**
    * Validates required fields and copies lists.
    *
@@ -99,8 +113,8 @@ public record SearchRequest(
    * @param stopWords words of the query to ignore; null if absent
    * @param filter the conditions, as for {@code find}. Default: all documents; null if absent
    * @param arrayMatching how the filter matches arrays. Default: elements; null if absent
-   * @param facets the paths whose values to count among all matches. An array counts once for each
-   *     distinct element; null if absent
+   * @param facets the paths whose values to count among all matches. A path continues into arrays,
+   *     and a match counts once for each distinct value; null if absent
    * @param facetLimit the number of most frequent values of each facet. Default: 10; null if absent
    * @param highlight whether each hit has the fragments of its fields that match. Default: false;
    *     null if absent
@@ -110,14 +124,24 @@ public record SearchRequest(
    * @param vectorWeight the weight of the ranking by similarity in rank fusion, where the text's is
    *     1. Default: 1; null if absent
    * @param metric the similarity metric. Default: cosine; null if absent
-   * @param candidates with {@code vector}, how many of the best documents of each ranking are
-   *     matches. All pages of a search need the same value. Default: 50, or {@code limit} if that
-   *     is more; null if absent
+   * @param candidates with {@code vector}, how many of the best documents are matches. All pages of
+   *     a search need the same value. Default: 50, or {@code limit} if that is more; null if absent
    * @param limit the size of the page. Default: 10; null if absent
    * @param offset the number of hits before the page. Default: 0; null if absent
    * @param consistency the read consistency level. Default: strong; null if absent
    * @param maxLagMs with bounded consistency, how far behind a replica may be, in milliseconds.
    *     Default: 5000; null if absent
+   * @param minSimilarity with {@code vector}, the least similarity by which a document is found:
+   *     the cosine, the dot product, or for {@code l2} 1 / (1 + distance). A match of the text
+   *     needs none. Default: any; null if absent
+   * @param groupBy a dotted path. Of the matches with one value there, only the first is a hit, and
+   *     {@code total}, {@code candidates} and the facets count these groups. A match without a
+   *     value is a group by itself; null if absent
+   * @param sort the paths to sort the matches by; a leading {@code -} means descending. The score
+   *     breaks ties. Default: by score; null if absent
+   * @param projection the parts of each document to return, as for {@code find}: by path, 1 to
+   *     include it or 0 to exclude it, such as {@code {"embedding": 0}}. Default: whole documents;
+   *     null if absent
    */
   public SearchRequest {
     Objects.requireNonNull(collection, "collection");
@@ -126,5 +150,6 @@ public record SearchRequest(
     stopWords = stopWords == null ? null : List.copyOf(stopWords);
     facets = facets == null ? null : List.copyOf(facets);
     vector = vector == null ? null : List.copyOf(vector);
+    sort = sort == null ? null : List.copyOf(sort);
   }
 }

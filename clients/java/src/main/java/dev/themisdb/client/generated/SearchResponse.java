@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param bindVars its bind parameters
  * @param warnings the warnings of the statement
  * @param stats its execution statistics
+ * @param facetsOmitted with {@code facets}: for each path, the number of its values beyond {@code
+ *     facet_limit}; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -31,7 +33,8 @@ public record SearchResponse(
     @JsonProperty(value = "aql", required = true) String aql,
     @JsonProperty(value = "bind_vars", required = true) ObjectNode bindVars,
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
-    @JsonProperty(value = "stats", required = true) QueryStats stats) {
+    @JsonProperty(value = "stats", required = true) QueryStats stats,
+    @JsonProperty("facets_omitted") @Nullable ObjectNode facetsOmitted) {
   /**
    * Validates required fields and copies lists.
    *
@@ -43,6 +46,8 @@ public record SearchResponse(
    * @param bindVars its bind parameters
    * @param warnings the warnings of the statement
    * @param stats its execution statistics
+   * @param facetsOmitted with {@code facets}: for each path, the number of its values beyond {@code
+   *     facet_limit}; null if absent
    */
   public SearchResponse {
     hits = List.copyOf(hits);
