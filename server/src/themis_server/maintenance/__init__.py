@@ -6,6 +6,7 @@ Must not know: HTTP, query plans.
     verify/                 checks the rows of a shard, and compares its replicas
     routed_indexes/         builds the claims and copies of unique and global indexes
     index_builds            the job that builds an index
+    vector_check            finds the existing vectors that do not fit a new index
     validations             the job that validates existing documents
     shard_usage             the size and load of shards
     shard_reaper            deletes removed shards

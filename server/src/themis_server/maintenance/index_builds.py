@@ -22,6 +22,7 @@ from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.maintenance.new_indexes import NewIndexes
 from themis_server.maintenance.routed_indexes import builder
 from themis_server.maintenance.routed_indexes.targets import handle_of
+from themis_server.maintenance.vector_check import check_vectors
 from themis_server.metadata.catalog import exclusions
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.records import IndexRecord
@@ -84,7 +85,7 @@ class IndexBuildResumer(Resumer):
         self._stepping, self._polling = asyncio.Semaphore(_PARALLEL_MAX), asyncio.Semaphore(_PARALLEL_MAX)
         self._catalog_lock = asyncio.Lock()
         self._unbuilt: dict[int, list[Job]] = {}
-        """By collection, the jobs for unfinished claims and copies, and for the successors of an implicit index."""
+        """By collection, the jobs for unfinished claims, copies and checks, and the successors of an implicit index."""
         self._legacy: dict[int, Job] = {}
         """By collection, the job for the next index to upgrade."""
         self._new = NewIndexes(catalog, self._is_built_here, clock)
@@ -117,14 +118,15 @@ class IndexBuildResumer(Resumer):
             if collection is not None:
                 self._new.observe(collection)
                 routed = [index for index in (*collection.unique, *collection.global_indexes) if not index.is_staged]
-                if unbuilt := [*[index for index in routed if not index.is_built], *self._successors(collection)]:
+                unbuilt = [index for index in routed if not index.is_built]
+                if unbuilt := [*unbuilt, *self._successors(collection), *_unchecked(collection)]:
                     self._unbuilt[collection_id] = [self._job(collection, index) for index in unbuilt]
         for jobs in self._unbuilt.values():
             yield from jobs
         if self._legacy and not self._catalog.creates_legacy_indexes():
             yield from islice(self._legacy.values(), _UPGRADES_MAX)
         for collection_id, number in (*self._local.unfinished(), *self._searches.unfinished()):
-            if (found := self._index(collection_id, number)) is not None and found[1].failure is None:
+            if (found := self._index(collection_id, number)) is not None and not _has_failed(found[1]):
                 yield self._job(*found)
 
     async def resume(self, execution: Execution) -> None:
@@ -137,6 +139,11 @@ class IndexBuildResumer(Resumer):
             collection, index = found
             if (failure := index.failure or (index.violation if index.is_built else None)) is not None:
                 raise JobFailedError(failure.detail)
+            if index in _unchecked(collection):
+                checked = await check_vectors(self._gateway, collection, index, execution.checkpoint)
+                async with self._catalog_lock:
+                    await indexes.advance(self._catalog, collection, index, checked)
+                continue
             if index == self._next_to_upgrade(collection) and not self._catalog.creates_legacy_indexes():
                 if (successor := await self._successor(collection, index)) is None:
                     continue
@@ -253,12 +260,12 @@ class IndexBuildResumer(Resumer):
 
     def _is_built_here(self, collection_id: int, index: IndexRecord) -> bool:
         if index.is_search:
-            return self._searches.is_built_here(collection_id, index)
+            return index.is_checked and self._searches.is_built_here(collection_id, index)
         return index.is_built and self._local.is_built_here(collection_id, index.number)
 
     async def _is_ready(self, collection: Collection, index: IndexRecord) -> bool:
         if index.is_search:
-            return (await self._searches.of(collection.id, [index]))[index.number].progress == 1
+            return index.is_checked and (await self._searches.of(collection.id, [index]))[index.number].progress == 1
         return index.is_built and (await self._scanner.index_progress(handle_of(collection))).get(index.number) == 1
 
     async def _measure(self, execution: Execution, collection: Collection, index: IndexRecord) -> float:
@@ -298,6 +305,16 @@ class IndexBuildResumer(Resumer):
             return None
         defined = indexes.indexes_of(self._catalog, collection)
         return next(((collection, index) for index in defined if number in (index.number, index.predecessor)), None)
+
+
+def _unchecked(collection: Collection) -> list[IndexRecord]:
+    if collection.record.staged_for:  # it may still be loading
+        return []
+    return [index for index in collection.search_indexes if not index.is_checked]
+
+
+def _has_failed(index: IndexRecord) -> bool:
+    return index.failure is not None or (index.is_search and index.violation is not None)
 
 
 def _is_part_of_other_work(collection: Collection, index: IndexRecord) -> bool:

@@ -310,7 +310,10 @@ def test_an_index_must_fit_before_it_is_built(root: Caller, lab: Callable[..., A
 
 @pytest.mark.parametrize(
     ("options", "row_bytes"),
-    [({"type": "vector", "dimensions": 1000}, 3056), ({"type": "fulltext", "analyzer": "text_en"}, 1058)],
+    [
+        ({"type": "vector", "dimensions": 1000, "fields": ["embedding"]}, 3056),
+        ({"type": "fulltext", "analyzer": "text_en"}, 1058),
+    ],
 )
 def test_a_search_index_counts(root: Caller, lab: Callable[..., Any], options: dict[str, Any], row_bytes: int) -> None:
     document = {"n": "word " * 200}

@@ -29,7 +29,7 @@ from themis_server.coordinator.workers.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.reads.sampling import sample_fields_of
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
@@ -49,6 +49,7 @@ _encode: Final = msgspec.json.Encoder().encode
 _create: Final = msgspec.json.Decoder(models.IndexCreate)
 _SAMPLED_DOCUMENTS: Final = 100
 _GEO_FIELDS_MAX: Final = 2
+_UNCHECKED_PROGRESS: Final = 0.99
 
 
 class IndexHandlers:
@@ -211,6 +212,7 @@ class IndexHandlers:
             is_global=is_global,
             where=definition.where,
             inputs=definition.inputs,
+            is_checked=not (dimensions and is_enabled(Feature.VECTOR_CHECKS, self._gateway.routing.topology.current)),
         )
 
     async def get_index(self, call: Call) -> Response:
@@ -343,7 +345,7 @@ def _has_star(fields: Sequence[str]) -> bool:
 
 def _search_index_model(index: IndexRecord, fraction: float, problem: str) -> models.Index:
     if not problem:
-        return _index_model(index, fraction)
+        return _index_model(index, fraction if index.is_checked else min(fraction, _UNCHECKED_PROGRESS))
     error = item_error(ThemisServerError(ErrorCode.INTERNAL, f"cannot build the index: {problem}"), with_key=False)
     return msgspec.structs.replace(_index_model(index, fraction), state="failed", error=error)
 

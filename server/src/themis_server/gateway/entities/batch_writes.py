@@ -162,8 +162,8 @@ def _explain_failure(result: Applied, mutation: Write) -> Applied | ThemisServer
         return msgspec.structs.replace(result, write=write)
     error = ThemisServerError(
         ErrorCode.SCHEMA_VIOLATION,
-        f"the document did not conform to the schema that {result.collection.name} had when this Idempotency-Key was "
-        "first used; send it with a new key",
+        f"the document did not conform to the schema or the vector index that {result.collection.name} had when this "
+        "Idempotency-Key was first used; send it with a new key",
         violations=[],
     )
     error.replayed = True

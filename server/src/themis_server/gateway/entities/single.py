@@ -18,6 +18,7 @@ from themis_server.gateway.documents.validation import (
     validate_patch,
     validate_put,
 )
+from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import former_key, origin_of, uuid_of_idempotency_key, write_pool_id
@@ -184,9 +185,11 @@ class Entities:
         if key is not None and collection.record.converted is not None:
             await self._writes.former_keys.require_unused(key, [(collection, write.uuid)])
         shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
-        if collection.schema is not None and write.op != WriteOp.DELETE:
+        if (collection.schema is not None or collection.vectors) and write.op != WriteOp.DELETE:
             try:
-                write, validation = await self._validate(handle, uuid, write)
+                validated, validation = await self._validate(handle, uuid, write)
+                check_vectors(collection, validated if write.op == WriteOp.PUT else write)
+                write = validated
             except ThemisServerError as error:
                 if error.code != ErrorCode.SCHEMA_VIOLATION or key is None:
                     raise
@@ -237,6 +240,8 @@ class Entities:
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""
         collection, commands = handle.collection, self._writes.commands
+        if collection.schema is None:
+            return requested, UNVALIDATED
         bytes_max = commands.limits.document_bytes_max
         if requested.op == WriteOp.PUT:
             (write,) = await self._writes.with_numbers(collection, [requested])

@@ -11,6 +11,7 @@ from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import document_after, may_complete, validate_put
+from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
@@ -68,7 +69,7 @@ class EntityState:
             case WriteOp.PATCH if self.document is None:
                 is_deleted = self.origin is not None and collection is not None
                 return self._patched_after_delete() if is_deleted else Outcome(Status.NOT_FOUND, 0)
-        self.origin, self.violation = origin, None
+        self.origin, self.violation, sent = origin, None, write
         if (
             collection
             and collection.schema
@@ -80,6 +81,9 @@ class EntityState:
                 if error.code == ErrorCode.NOT_READY:
                     raise
                 return error
+        sent = write if sent.op == WriteOp.PUT else sent  # a completed patch may have the older vector
+        if collection and self.is_validated and (refusal := vector_error(collection, sent)):
+            return refusal
         self.name = write.name or self.name
         self.document = document_after(self.document or b"", with_normalized_ends(write))
         if len(self.document) > commands.limits.document_bytes_max:

@@ -21,6 +21,7 @@ from themis_server.gateway.documents.commands import CommandBuilder, rules_too_o
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers_in
 from themis_server.gateway.documents.validation import document_after, validate_put
+from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
@@ -328,6 +329,11 @@ class Transaction:
                     self.reject(origin, result)
                     continue
                 write = result
+            if item.handle.collection.vectors and not is_evaluated:
+                sent = item.write if item.write.op == WriteOp.PATCH else write
+                if (error := vector_error(item.handle.collection, sent)) is not None:
+                    self.reject(origin, error)
+                    continue
             self.writes[key] = write = with_normalized_ends(write) if write.document else write
             self._origins.setdefault(key, origin)
             if write.op != WriteOp.CHECK:

@@ -15,6 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.documents.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import Validation, revision_of, validate_put, validate_put_inline
+from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.request.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.request.provenance import Provenance
@@ -264,13 +265,14 @@ class WritePath:
             checks = [Write(WriteOp.CHECK, collection.id, mutations[at].uuid, b"") for at in positions]
             return WriteColumns(positions, checks, checks)
         bound = all_bound_to(collection, map(mutations.__getitem__, positions))
-        if collection.schema is None or not any([write.op == WriteOp.PUT for write in bound]):
+        has_schema = collection.schema is not None and any([write.op == WriteOp.PUT for write in bound])
+        if not (has_schema or collection.vectors):
             return WriteColumns(positions, bound, bound)
         requested, writes = dict(zip(positions, bound, strict=True)), {}
         bytes_max = self.commands.limits.document_bytes_max
         numbered = await self.with_numbers(collection, bound)
         prepared: list[Write | None] = [None] * len(bound)
-        if len(bound) >= BATCH_MIN:
+        if collection.schema is not None and len(bound) >= BATCH_MIN:
             prepared = await prepare_batch(
                 collection.namespace, collection.schema, numbered, self.commands.now_ms(), bytes_max
             )
@@ -278,7 +280,9 @@ class WritePath:
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
             try:
-                writes[at] = valid or await validate_put(collection, put, self.commands.now_ms(), bytes_max)
+                write = valid or await validate_put(collection, put, self.commands.now_ms(), bytes_max)
+                check_vectors(collection, write)
+                writes[at] = write
             except ThemisServerError as error:
                 if not options.independent or error.code == ErrorCode.NOT_READY:
                     raise

@@ -9,6 +9,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.indexes.vector.admission import VectorAttribute
 from themis_server.metadata.catalog.records import (
     CollectionRecord,
     Indexes,
@@ -43,6 +44,8 @@ class Collection(NamedTuple):
     """The declared vector and full-text indexes."""
     successor: int = 0
     """The number of the index that is being built to replace a legacy one, if there is one."""
+    vectors: tuple[VectorAttribute, ...] = ()
+    """The attributes of its declared vector indexes, which writers check."""
 
     @property
     def declared_indexes(self) -> tuple[Index, ...]:
@@ -82,14 +85,13 @@ class Collection(NamedTuple):
             routes=tuple([route for index in records for route in index.routes]),
             search_indexes=tuple([index for index in records if index.is_search]),
             successor=records[-1].number if found and records and records[-1] is found.record.successor else 0,
+            vectors=tuple([index.vector_attribute for index in records if index.dimensions]),
         )
 
     def copies_of(self, index: IndexRecord) -> Collection:
         """Return the hidden collection of a global index's copies, with its local index."""
         local = msgspec.structs.replace(index.index, stored=())
-        return self._replace(
-            id=index.copies, indexes=(local,), unique=(), global_indexes=(), routes=(), search_indexes=(), successor=0
-        )
+        return self.with_indexes(None)._replace(id=index.copies, indexes=(local,))
 
     @property
     def prefix(self) -> UrnPrefix:

@@ -10,6 +10,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
+from themis_server.indexes.vector.admission import VectorAttribute
 from themis_server.schema.backfill import Backfill
 from themis_server.storage.placement import slot_of
 
@@ -302,7 +303,7 @@ class IndexRecord(msgspec.Struct, frozen=True):
     recovery: str = ""
     """The id of the recovery plan after which its claims and copies were last rebuilt."""
     violation: BuildFailure | None = None
-    """The duplicates that this rebuild found. Unlike a failed index, it goes on rejecting new ones."""
+    """The duplicates that a rebuild found, or the unusable vectors. Unlike a failed index, it rejects new ones."""
     is_global: bool = False
     copies: int = 0
     """The collection id of a global index's copies; 0 if it has none, as in a colocated namespace."""
@@ -322,6 +323,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """The number of the legacy index that it replaces, or has replaced."""
     stays_legacy: bool = False
     """Whether its successor has failed, because some of its values are duplicates in today's format."""
+    is_checked: bool = True
+    """False until the documents that are older than a vector index have been checked against it."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -358,6 +361,11 @@ class IndexRecord(msgspec.Struct, frozen=True):
     def is_search(self) -> bool:
         """Whether it is a vector or full-text index. Those have no entries in the shards: each node derives them."""
         return self.type in (VECTOR, FULLTEXT)
+
+    @property
+    def vector_attribute(self) -> VectorAttribute:
+        """What a vector index covers."""
+        return VectorAttribute(self.name, self.fields[0], self.dimensions)
 
     @property
     def index(self) -> Index:

@@ -98,7 +98,9 @@ def is_same(first: IndexRecord, second: IndexRecord) -> bool:
 
 def _definition(index: IndexRecord) -> IndexRecord:
     index = msgspec.structs.replace(index, is_legacy=False, predecessor=0, stays_legacy=False)
-    return msgspec.structs.replace(_unbuilt(index), number=0, created_ms=0, is_staged=False, backfill=None)
+    return msgspec.structs.replace(
+        _unbuilt(index), number=0, created_ms=0, is_staged=False, backfill=None, is_checked=True
+    )
 
 
 def anticipating(index: IndexRecord, backfill: Backfill) -> IndexRecord:
@@ -108,6 +110,8 @@ def anticipating(index: IndexRecord, backfill: Backfill) -> IndexRecord:
 
 def _unbuilt(index: IndexRecord, recovery: str = "") -> IndexRecord:
     uniqueness = index.uniqueness and Uniqueness.RELEASING
+    if index.dimensions and index.violation is not None:
+        index = msgspec.structs.replace(index, is_checked=False)
     return msgspec.structs.replace(_without_ids(index), uniqueness=uniqueness, recovery=recovery, violation=None)
 
 
@@ -123,8 +127,9 @@ def emptied(index: IndexRecord, ids: Iterator[int]) -> IndexRecord:
 
 def as_complete(index: IndexRecord) -> IndexRecord:
     """Return an index as built, which its claims and copies are at once in a collection without documents."""
+    index = msgspec.structs.replace(index, violation=None, is_checked=True)
     if index.claims:
-        index = msgspec.structs.replace(index, uniqueness=Uniqueness.HOLDS, violation=None)
+        index = msgspec.structs.replace(index, uniqueness=Uniqueness.HOLDS)
     return msgspec.structs.replace(index, copy_state=CopyState.READY) if index.copies else index
 
 
@@ -214,7 +219,7 @@ async def rebuild(
     recovery: str,
     extras: Callable[[IndexRecord], TransactionExtras],
 ) -> IndexRecord:
-    """Drop the claims and copies of an index, and have them built again. Queries go on using its local entries.
+    """Have the claims and copies of an index built again, or its vectors checked. Queries go on using its entries.
 
     Raises:
         ThemisServerError: metadata_conflict if the catalog was modified concurrently.
