@@ -1533,7 +1533,9 @@ paths:
         `FILTER LOWER(doc.email) == @x`. With `where`, the index serves the queries whose filters imply that condition.
 
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a search
-        waits for that. Without such an index, the first search builds one.
+        waits for that. Without such an index, the first search builds one. With a `vector` index, writes refuse any value
+        but null and an array of its `dimensions`. If existing documents have one, the index becomes `failed`, and its `error`
+        names them.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -7060,6 +7062,8 @@ components:
         state: violated
         violations: 1
         violating: ['urn:themis:relational:shop:products:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60']
+        violating_documents:
+          - {collection: products, key: TEA-1, violations: [{column: price, pointer: /price, rule: positive, message: 'check failed: NEW.price > 0'}]}
         created_at: '2026-11-23T08:15:31.004Z'
 
     ClusterShard:
@@ -7948,7 +7952,7 @@ components:
           type: array
           description: Additional attributes stored in the entries; missing if there are none.
           items: {type: string, description: A name.}
-        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build a vector or full-text index at present.'}
+        state: {type: string, enum: [building, ready, failed], description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a vector index cannot find some documents, and serves the others; or a node cannot build a vector or full-text index at present.'}
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         unique: {type: boolean, description: Whether no two documents may have the same values.}
@@ -8201,6 +8205,21 @@ components:
           description: Its foreign keys; missing if there are none.
           items: {$ref: '#/components/schemas/ForeignKey'}
         primary_key_index: {type: boolean, description: Whether the primary key is to be indexed; missing if the schema does not say.}
+        violating_documents:
+          type: array
+          description: What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating` is empty.
+          items: {$ref: '#/components/schemas/ViolatingDocument'}
+    ViolatingDocument:
+      type: object
+      description: A stored document that violates a schema or the integrity of a graph.
+      required: [collection, key, violations]
+      properties:
+        collection: {description: Its collection., $ref: '#/components/schemas/Name'}
+        key: {type: string, description: Its key.}
+        violations:
+          type: array
+          description: Up to ten of its violations.
+          items: {$ref: '#/components/schemas/Violation'}
     Violation:
       type: object
       description: One schema violation in a document.
@@ -8208,7 +8227,7 @@ components:
       properties:
         column: {type: string, description: The affected attribute; empty for the document as a whole.}
         pointer: {type: string, description: 'Where in the document, as a JSON pointer (RFC 6901).'}
-        rule: {type: string, description: 'The violated rule: a JSON Schema keyword, the name of a check, or `primary_key`.'}
+        rule: {type: string, description: 'The violated rule: a JSON Schema keyword, the name of a check, a foreign key or a graph, `primary_key`, or `dimensions` for a vector index.'}
         message: {type: string, description: A human-readable message; do not parse it.}
     CollectionList:
       type: object
@@ -8738,6 +8757,10 @@ components:
           type: array
           description: The first 100 of them.
           items: {$ref: '#/components/schemas/UrnText'}
+        violating_documents:
+          type: array
+          description: What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating` is empty.
+          items: {$ref: '#/components/schemas/ViolatingDocument'}
     GraphList:
       type: object
       description: A page of graphs.

@@ -79,6 +79,13 @@ def test_the_catalog_describes_and_protects_a_foreign_key(shop: Asking) -> None:
     define(shop, "stays", key, checks={"no_x": "NEW.x == null"})
     found = settled(shop, "getSchema", at("stays"))
     assert (found["state"], found["violations"], len(found["violating"])) == ("violated", 3, 3)
+    assert sorted(
+        [(one["pointer"], one["rule"]) for one in row["violations"]] for row in found["violating_documents"]
+    ) == [
+        [("/h", "room")],
+        [("/h", "room"), ("/x", "no_x")],
+        [("/x", "no_x")],
+    ]
     ordered = {"fields": ["h", "n"], "on_delete": "restrict"}
     assert found["foreign_keys"] == [{**key, **ordered, "referenced_fields": ["house", "number"], "validated": False}]
     referrers = shop.client.call("getCollection", at=at("rooms")).json()["referenced_by"]
@@ -156,5 +163,11 @@ def test_a_graph_reports_older_edges_that_lack_an_end(shop: Asking) -> None:
     shop.ask('INSERT {_from: "towns/a", _to: "towns/a"} INTO roads')
     found = settled(shop, "getGraph", place)
     assert (found["state"], found["violations"], found["violating"]) == ("violated", 1, [dangling])
+    (edge,) = found["violating_documents"]
+    assert (edge["collection"], edge["key"]) == ("roads", dangling.rpartition(":")[2])
+    assert [(one["column"], one["message"]) for one in edge["violations"]] == [
+        ("_from", "it refers to towns/b, which does not exist"),
+        ("_to", "it refers to towns/c, which does not exist"),
+    ]
     shop.ask('REMOVE "a" IN towns')
     assert shop.rows("FOR r IN roads RETURN URN(r)") == [dangling]

@@ -138,6 +138,9 @@ def test_old_documents_are_looked_at_and_may_be_mended(shop: Asking) -> None:
 
     wait_for(lambda: state()["state"] == "violated", "old documents to be checked")
     assert state()["violations"] == len(state()["violating"]) == 3
+    assert [
+        (row["key"], one["column"], one["rule"]) for row in state()["violating_documents"] for one in row["violations"]
+    ] == [(key, "n", "type") for key in ("k1000", "k1500", "k500")]
     shop.client.call("patchEntity", {"m": 1}, urn=state()["violating"][0], expect="schema_violation")
     shop.ask("FOR d IN old FILTER IS_STRING(d.n) UPDATE d WITH {n: 0} IN old")
     wait_for(lambda: state()["state"] == "valid", "mended documents to be seen", 30)

@@ -5,10 +5,12 @@ import { useQuery } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
 import { collectionsQuery, graphsQuery, type CollectionPath } from "@/api/catalog";
 import { type Column, DataTable } from "@/ui/DataTable";
+import { DialogButton, Sheet } from "@/ui/dialogs";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { href } from "@/ui/route";
 import { counted } from "@/values/format";
+import { Violations } from "./Violations";
 
 const ON_DELETE: Record<Api["OnDelete"], string> = { restrict: "restrict", cascade: "cascade", set_null: "set null" };
 
@@ -54,9 +56,20 @@ function Integrity({ graph: { namespace, name } }: { graph: Api["Graph"] }) {
         refetchInterval: 3000,
     });
     if (data?.state === "checking") return "enforced; older edges are being checked";
-    return data?.violations
-        ? `enforced; ${counted(data.violations, "older edge lacks", "older edges lack")} an end`
-        : "enforced";
+    if (!data?.violations) return "enforced";
+    const list = (close: () => void) => (
+        <Sheet title={`Edges of ${name} that lack an end`} width="lg" onClose={close}>
+            <Violations label="Edges that lack an end" namespace={namespace} status={data} qualified />
+        </Sheet>
+    );
+    return (
+        <>
+            enforced;{" "}
+            <DialogButton reads color="warning" dialog={list}>
+                {counted(data.violations, "older edge lacks", "older edges lack")} an end
+            </DialogButton>
+        </>
+    );
 }
 
 const GRAPH_COLUMNS: Column<Api["Graph"]>[] = [

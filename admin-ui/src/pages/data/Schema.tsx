@@ -1,4 +1,4 @@
-import { Alert, Link } from "@mui/material";
+import { Alert } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
@@ -6,16 +6,14 @@ import { fieldsQuery, type CollectionPath, schemaQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { RemoteData } from "@/ui/RemoteData";
-import { DataTable } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
-import { documentHref } from "@/ui/route";
 import { checked, indented, stringify } from "@/values/json";
 import { counted } from "@/values/format";
-import { keyOf } from "./documents/stored";
 import { inferSchema } from "./inferSchema";
 import { ForeignKeys, Referrers } from "./References";
+import { Violations } from "./Violations";
 
 type Rules = Api["CollectionSchema"];
 
@@ -70,21 +68,16 @@ function EditSchema({
     );
 }
 
-function ValidationStatus({ place, rules: { state, violations, violating } }: { place: CollectionPath; rules: Rules }) {
+function ValidationStatus({ place, rules }: { place: CollectionPath; rules: Rules }) {
+    const { state, violations } = rules;
     if (state === "valid") return <Alert severity="success">All documents conform.</Alert>;
     if (state !== "violated") return <Alert severity="info">The documents are being checked.</Alert>;
-    const link = (key: string) => <Link href={documentHref(place.namespace, place.collection, key)}>{key}</Link>;
     return (
         <>
             <Alert severity="warning">
                 {counted(violations, "older document does", "older documents do")} not conform.
             </Alert>
-            <DataTable
-                label="Documents that do not conform"
-                height={200}
-                rows={violating.map((urn) => keyOf({ urn }))}
-                columns={[{ name: "The first of them", cell: link }]}
-            />
+            <Violations label="Documents that do not conform" namespace={place.namespace} status={rules} />
         </>
     );
 }

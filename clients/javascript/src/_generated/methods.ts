@@ -308,6 +308,7 @@ export type {
   User,
   VectorMatch,
   VersionInfo,
+  ViolatingDocument,
   Violation,
 } from "./models.js";
 
@@ -1881,7 +1882,9 @@ export abstract class AdministrativeMethods {
    *
    * An index of type `vector` or `fulltext` is on top-level attributes. Every
    * node builds it for its replicas, and a search waits for that. Without such
-   * an index, the first search builds one.
+   * an index, the first search builds one. With a `vector` index, writes refuse
+   * any value but null and an array of its `dimensions`. If existing documents
+   * have one, the index becomes `failed`, and its `error` names them.
    *
    * @param collection The name of the collection.
    * @param fields The indexed attributes and expressions, in order.

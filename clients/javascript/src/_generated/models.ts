@@ -753,8 +753,8 @@ export interface Violation {
   readonly pointer: string;
 
   /**
-   * The violated rule: a JSON Schema keyword, the name of a check, or
-   * `primary_key`.
+   * The violated rule: a JSON Schema keyword, the name of a check, a foreign
+   * key or a graph, `primary_key`, or `dimensions` for a vector index.
    */
   readonly rule: string;
 
@@ -1910,8 +1910,9 @@ export interface Index {
   /**
    * ready: queries use it, and a unique index holds. failed: a unique index
    * could not be built, and has no effect; or a recovery from quorum loss left
-   * duplicates in it, and it rejects new ones; or a node cannot build a vector
-   * or full-text index at present.
+   * duplicates in it, and it rejects new ones; or a vector index cannot find
+   * some documents, and serves the others; or a node cannot build a vector or
+   * full-text index at present.
    */
   readonly state: string;
 
@@ -2155,6 +2156,18 @@ export interface ForeignKey {
   readonly validated: boolean;
 }
 
+/** A stored document that violates a schema or the integrity of a graph. */
+export interface ViolatingDocument {
+  /** Its collection. */
+  readonly collection: string;
+
+  /** Its key. */
+  readonly key: string;
+
+  /** Up to ten of its violations. */
+  readonly violations: readonly Violation[];
+}
+
 /** A collection's schema and constraints, and their validation state. */
 export interface CollectionSchema {
   /** The JSON Schema. */
@@ -2193,6 +2206,12 @@ export interface CollectionSchema {
    * say.
    */
   readonly primary_key_index?: boolean;
+
+  /**
+   * What is wrong with those now; fewer if they are large or have been
+   * corrected. Missing if `violating` is empty.
+   */
+  readonly violating_documents?: readonly ViolatingDocument[];
 }
 
 /** A page of collections. */
@@ -2956,6 +2975,12 @@ export interface Graph {
 
   /** The first 100 of them. */
   readonly violating?: readonly string[];
+
+  /**
+   * What is wrong with those now; fewer if they are large or have been
+   * corrected. Missing if `violating` is empty.
+   */
+  readonly violating_documents?: readonly ViolatingDocument[];
 }
 
 /** A page of graphs. */

@@ -169,6 +169,7 @@ import type {
   VectorMatch,
   VectorMatches,
   VersionInfo,
+  ViolatingDocument,
   Violation,
   WriteResult,
 } from "./models.js";
@@ -514,6 +515,12 @@ export const isForeignKey: Shape<ForeignKey> = record<ForeignKey>({
   validated: flag,
 });
 
+export const isViolatingDocument: Shape<ViolatingDocument> = record<ViolatingDocument>({
+  collection: text,
+  key: text,
+  violations: list(isViolation),
+});
+
 export const isCollectionSchema: Shape<CollectionSchema> = record<CollectionSchema>({
   schema: isObject,
   primary_key: list(text),
@@ -525,6 +532,7 @@ export const isCollectionSchema: Shape<CollectionSchema> = record<CollectionSche
   created_at: text,
   foreign_keys: optional(list(isForeignKey)),
   primary_key_index: optional(flag),
+  violating_documents: optional(list(isViolatingDocument)),
 });
 
 export const isShardCount: Shape<ShardCount> = record<ShardCount>({
@@ -613,6 +621,7 @@ export const isGraph: Shape<Graph> = record<Graph>({
   state: optional(text),
   violations: optional(integer),
   violating: optional(list(text)),
+  violating_documents: optional(list(isViolatingDocument)),
 });
 
 export const isGraphList: Shape<GraphList> = record<GraphList>({

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import signal
 from pathlib import Path
 from typing import Any
@@ -156,6 +157,8 @@ def test_a_definition_that_does_not_hold_is_no_match(project: Project) -> None:
     assert "failed: the index n of a" in output
     for subject in ("schema of a", "schema of b", "integrity of graph g"):
         assert f"violated: the {subject}, by 1 " in output
+    assert "a/x: /b: it refers to b/absent, which does not exist (of_b)" in output
+    assert re.search(r"b/bad: /n: .* \(required\)", output)
 
 
 @pytest.mark.parametrize("seed", seeds(1 if is_sampled() else 5))

@@ -310,6 +310,7 @@ __all__ = [
     "VectorMetric",
     "VectorSearch",
     "VersionInfo",
+    "ViolatingDocument",
     "Violation",
     "WriteResult",
 ]
@@ -587,7 +588,9 @@ class Violation(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Where in the document, as a JSON pointer (RFC 6901)."""
 
     rule: str
-    """The violated rule: a JSON Schema keyword, the name of a check, or `primary_key`."""
+    """The violated rule: a JSON Schema keyword, the name of a check, a foreign key or a graph, `primary_key`, or
+    `dimensions` for a vector index.
+    """
 
     message: str
     """A human-readable message; do not parse it."""
@@ -1603,8 +1606,8 @@ class Index(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     state: Literal["building", "ready", "failed"]
     """ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has no effect;
-    or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build a vector
-    or full-text index at present.
+    or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a vector index cannot find
+    some documents, and serves the others; or a node cannot build a vector or full-text index at present.
     """
 
     progress: float
@@ -1835,6 +1838,19 @@ class ForeignKey(msgspec.Struct, kw_only=True, frozen=True):
     """Whether all existing documents are known to satisfy it."""
 
 
+class ViolatingDocument(msgspec.Struct, kw_only=True, frozen=True):
+    """A stored document that violates a schema or the integrity of a graph."""
+
+    collection: str
+    """Its collection."""
+
+    key: str
+    """Its key."""
+
+    violations: list[Violation]
+    """Up to ten of its violations."""
+
+
 class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A collection's schema and constraints, and their validation state."""
 
@@ -1869,6 +1885,9 @@ class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=
 
     primary_key_index: bool | None = None
     """Whether the primary key is to be indexed; missing if the schema does not say."""
+
+    violating_documents: list[ViolatingDocument] | None = None
+    """What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating` is empty."""
 
 
 class CollectionList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -2647,6 +2666,9 @@ class Graph(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     violating: list[str] | None = None
     """The first 100 of them."""
+
+    violating_documents: list[ViolatingDocument] | None = None
+    """What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating` is empty."""
 
 
 class GraphList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

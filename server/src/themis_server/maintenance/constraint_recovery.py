@@ -14,6 +14,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl import sequence_suspension
+from themis_server.gateway.ddl.violations import explain
 from themis_server.gateway.documents.sequence_defaults import create_sequences
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
@@ -148,7 +149,7 @@ class ConstraintRecovery:
             f"the unique index {index.name} of {collection.namespace}/{collection.name} is violated: its description "
             "lists the documents; change or delete them, then create the index again"
             for collection, index in self._indexes()
-            if index.violation is not None
+            if index.violation is not None and not index.is_search
         ]
         for number, revision in sorted(self._catalog.foreign_keys.definitions()):
             if (child := self._catalog.by_id.get(number)) is None:
@@ -156,10 +157,11 @@ class ConstraintRecovery:
             status = await self._gateway.references.status([child], revision)
             is_checking |= not status.is_checked
             if status.violated:
-                examples = f" ({status.violations:,}, such as {', '.join(status.first[:_SHOWN_MAX])})"
+                shown = await explain(self._gateway, child, revision, status.first[:_SHOWN_MAX])
+                examples = f" ({status.violations:,}, such as {', '.join([one.key for one in shown])})"
                 violations.append(
                     f"documents of {child.namespace}/{child.name} violate the foreign key "
-                    f"{', '.join(sorted(status.violated))}{examples if status.first else ''}: "
+                    f"{', '.join(sorted(status.violated))}{examples if shown else ''}: "
                     "restore their parents, or change or delete them"
                 )
         return ConstraintReport(is_checking, tuple(violations))

@@ -135,6 +135,4 @@ async def test_a_child_that_lost_its_parent_is_reported():
         await recovery.run_once()
 
         (violation,) = recovery.report.violations
-        assert (
-            f"app/orders violate the foreign key buyer (1, such as {''.join(address('orders/bob')[:2])})" in violation
-        )
+        assert "app/orders violate the foreign key buyer (1, such as bob)" in violation

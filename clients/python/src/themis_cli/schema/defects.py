@@ -71,7 +71,12 @@ def _has_effect(failed: Index) -> bool:
 
 def _of(status: CollectionSchema | Graph, subject: str, target: Location) -> Iterator[Defect]:
     if status.state == "violated":
-        examples = ", ".join((status.violating or [])[:_EXAMPLES_MAX])
-        yield Defect(f"violated: {subject}, by {status.violations:,} of the documents, such as {examples}", target)
+        examples = [
+            f"\n  {document.collection}/{document.key}: {one.pointer or 'the document'}: {one.message} ({one.rule})"
+            for document in (status.violating_documents or [])[:_EXAMPLES_MAX]
+            for one in document.violations
+        ]
+        count = f"{status.violations:,} of the documents{', such as' if examples else ''}"
+        yield Defect(f"violated: {subject}, by {count}{''.join(examples)}", target)
     elif status.state != "valid":
         yield Defect(f"unfinished: {subject} is being validated", target)

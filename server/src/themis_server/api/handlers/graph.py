@@ -14,6 +14,7 @@ from themis_server.api.codec import decode_body
 from themis_server.api.metering import namespace_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.api.violations import violating_documents
 from themis_server.clock import Clock
 from themis_server.coordinator.endpoints.graph_search import GraphSearch
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -105,7 +106,14 @@ class GraphHandlers:
         if graph.record.integrity:
             status = await self._graphs.status(graph)
             state = "checking" if not status.is_checked else "violated" if status.violations else "valid"
-            model = msgspec.structs.replace(model, state=state, violations=status.violations, violating=[*status.first])
+            edges = self._graphs.edge_collections(graph)
+            model = msgspec.structs.replace(
+                model,
+                state=state,
+                violations=status.violations,
+                violating=[*status.first],
+                violating_documents=await violating_documents(self._gateway, edges, graph.revision, status.first),
+            )
         return Response(200, _encode(model))
 
     async def drop(self, call: Call) -> Response:

@@ -17,6 +17,7 @@ from themis_server.api.codec import check_at_most, check_integers, decode_body
 from themis_server.api.foreign_keys import compile_schema, foreign_key_model
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.api.violations import violating_documents
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
@@ -82,7 +83,9 @@ class SchemaHandlers:
         status, references = await self._gateway.schemas.status(collection), ReferenceStatus()
         if schema.record.foreign_keys:
             references = await self._gateway.references.status([collection], schema.revision)
-        return Response(200, _encode(_schema_model(record, status, references)))
+        model = _schema_model(record, status, references)
+        documents = await violating_documents(self._gateway, [collection], schema.revision, model.violating)
+        return Response(200, _encode(msgspec.structs.replace(model, violating_documents=documents)))
 
     async def set(self, call: Call) -> Response:
         """Set the schema of a collection, and return once every shard enforces it."""

@@ -3,6 +3,7 @@
 catalog               idempotency records, and drops that remove data
 collection_changes    truncate and rename
 graphs                named graphs
+violations            what is wrong with the documents that a validation has found
 catalog_broadcast     waits until the other nodes have seen a change
 sequence_suspension   suspends sequences after a recovery from quorum loss
 """

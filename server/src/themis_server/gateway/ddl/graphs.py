@@ -73,13 +73,14 @@ class GraphChanges:
         """Make all writers obey the integrity of a graph that has gained or lost it."""
         graph = self._catalog.graphs.in_namespace(namespace).get(name)
         if graph is not None and any([edges.indexes for edges in graph.record.edges]):
-            await self._references.activate(self._edge_collections(graph), graph.revision)
+            await self._references.activate(self.edge_collections(graph), graph.revision)
 
     async def status(self, graph: Graph) -> ReferenceStatus:
         """Return whether the existing edges of a graph with integrity have their ends."""
-        return await self._references.status(self._edge_collections(graph), graph.revision)
+        return await self._references.status(self.edge_collections(graph), graph.revision)
 
-    def _edge_collections(self, graph: Graph) -> list[Collection]:
+    def edge_collections(self, graph: Graph) -> list[Collection]:
+        """Return the collections that hold the edges of a graph."""
         collections = self._catalog.collections.get(graph.namespace, {})
         return [collections[name] for name in graph.record.edge_collections if name in collections]
 

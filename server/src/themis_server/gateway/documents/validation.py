@@ -59,7 +59,8 @@ async def validate_put(
     except TooLarge:
         raise _too_large(bytes_max) from None
     except OffloadLimitError as error:
-        prepared, enforce = PreparedDocument(write.document, "", [_over_limit(error)]), True  # it lacks its defaults
+        # It lacks its defaults.
+        prepared, enforce = PreparedDocument(write.document, "", [schema_calls.over_limit(error)]), True
     return _accept(collection, schema, write, prepared if enforce else prepared._replace(violations=[]))
 
 
@@ -137,7 +138,7 @@ async def validate_patch(
     except TooLarge:
         raise _too_large(bytes_max) from None
     except OffloadLimitError as error:
-        prepared, enforce = PreparedPatch(write.document, [_over_limit(error)]), True
+        prepared, enforce = PreparedPatch(write.document, [schema_calls.over_limit(error)]), True
     if enforce:
         _raise_violations(prepared.violations, collection, values.name_of(stored))
     validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
@@ -160,10 +161,6 @@ def may_complete(schema: Schema | None, op: int, document: bytes) -> bool:
 def replay_only(requested: Write) -> Validation:
     """Mark a write that violates the schema, so that a shard only replays it from its idempotency record."""
     return Validation(VIOLATED, requested=(requested,))
-
-
-def _over_limit(error: OffloadLimitError) -> Violation:
-    return Violation("", "", "limit", f"validating it takes more than {error}; shorten it, or simplify the schema")
 
 
 def _too_large(bytes_max: int) -> ThemisServerError:

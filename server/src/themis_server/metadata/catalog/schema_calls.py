@@ -19,6 +19,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.schemas import Schema, decode
 from themis_server.schema.defaults import TooLarge
+from themis_server.schema.validator import Violation
 from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.processes.offload import OffloadLimitError, offload
 
@@ -117,6 +118,11 @@ async def conforms(namespace: str, schema: Schema, document: bytes, uuid: str) -
         return await call(namespace, schema, document, partial(Schema.conforms, document=document, uuid=uuid))
     except OffloadLimitError:
         return False
+
+
+def over_limit(error: OffloadLimitError) -> Violation:
+    """Return the violation of a document that is too costly to validate."""
+    return Violation("", "", "limit", f"validating it takes more than {error}; shorten it, or simplify the schema")
 
 
 @lru_cache(maxsize=1)

@@ -454,9 +454,13 @@ class Schema:
             if not one.holds(parsed)
         ]
 
+    def stored_violations(self, document: bytes, uuid: str) -> list[Violation]:
+        """Return the `violations` of a stored document."""
+        return self.violations(exact_json.decode_value(document), uuid)
+
     def conforms(self, document: bytes, uuid: str) -> bool:
         """Whether a stored document has no violations."""
-        return not self.violations(exact_json.decode_value(document), uuid)
+        return not self.stored_violations(document, uuid)
 
     def _key_violations(
         self, document: Mapping[str, Any], uuid: str, known: set[str], name: str = ""

@@ -711,7 +711,9 @@ class AsyncAdminMethods(AsyncMethods):
         LOWER(doc.email) == @x`. With `where`, the index serves the queries whose filters imply that condition.
 
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a
-        search waits for that. Without such an index, the first search builds one.
+        search waits for that. Without such an index, the first search builds one. With a `vector` index, writes refuse
+        any value but null and an array of its `dimensions`. If existing documents have one, the index becomes `failed`,
+        and its `error` names them.
 
         Args:
             collection: The name of the collection.

@@ -756,7 +756,9 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    *
    * <p>An index of type {@code vector} or {@code fulltext} is on top-level attributes. Every node
    * builds it for its replicas, and a search waits for that. Without such an index, the first
-   * search builds one.
+   * search builds one. With a {@code vector} index, writes refuse any value but null and an array
+   * of its {@code dimensions}. If existing documents have one, the index becomes {@code failed},
+   * and its {@code error} names them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, {@link

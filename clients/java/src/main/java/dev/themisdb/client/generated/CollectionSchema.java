@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param foreignKeys its foreign keys; missing if there are none; null if absent
  * @param primaryKeyIndex whether the primary key is to be indexed; missing if the schema does not
  *     say; null if absent
+ * @param violatingDocuments what is wrong with those now; fewer if they are large or have been
+ *     corrected. Missing if {@code violating} is empty; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -46,7 +48,8 @@ public record CollectionSchema(
         @JsonSerialize(using = ToStringSerializer.class)
         Instant createdAt,
     @JsonProperty("foreign_keys") @Nullable List<ForeignKey> foreignKeys,
-    @JsonProperty("primary_key_index") @Nullable Boolean primaryKeyIndex) {
+    @JsonProperty("primary_key_index") @Nullable Boolean primaryKeyIndex,
+    @JsonProperty("violating_documents") @Nullable List<ViolatingDocument> violatingDocuments) {
   /**
    * Validates required fields and copies lists.
    *
@@ -63,6 +66,8 @@ public record CollectionSchema(
    * @param foreignKeys its foreign keys; missing if there are none; null if absent
    * @param primaryKeyIndex whether the primary key is to be indexed; missing if the schema does not
    *     say; null if absent
+   * @param violatingDocuments what is wrong with those now; fewer if they are large or have been
+   *     corrected. Missing if {@code violating} is empty; null if absent
    */
   public CollectionSchema {
     Objects.requireNonNull(schema, "schema");
@@ -73,5 +78,6 @@ public record CollectionSchema(
     violating = List.copyOf(violating);
     Objects.requireNonNull(createdAt, "created_at");
     foreignKeys = foreignKeys == null ? null : List.copyOf(foreignKeys);
+    violatingDocuments = violatingDocuments == null ? null : List.copyOf(violatingDocuments);
   }
 }

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param violations with {@code state}, how many edges are known to lack an end; null if absent
  * @param violating the first 100 of them; null if absent
+ * @param violatingDocuments what is wrong with those now; fewer if they are large or have been
+ *     corrected. Missing if {@code violating} is empty; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -42,7 +44,8 @@ public record Graph(
     @Nullable Boolean integrity,
     @Nullable String state,
     @Nullable Long violations,
-    @Nullable List<String> violating) {
+    @Nullable List<String> violating,
+    @JsonProperty("violating_documents") @Nullable List<ViolatingDocument> violatingDocuments) {
   /**
    * Validates required fields and copies lists.
    *
@@ -57,6 +60,8 @@ public record Graph(
    *     not; null if absent
    * @param violations with {@code state}, how many edges are known to lack an end; null if absent
    * @param violating the first 100 of them; null if absent
+   * @param violatingDocuments what is wrong with those now; fewer if they are large or have been
+   *     corrected. Missing if {@code violating} is empty; null if absent
    */
   public Graph {
     Objects.requireNonNull(name, "name");
@@ -65,5 +70,6 @@ public record Graph(
     orphanCollections = List.copyOf(orphanCollections);
     Objects.requireNonNull(createdAt, "created_at");
     violating = violating == null ? null : List.copyOf(violating);
+    violatingDocuments = violatingDocuments == null ? null : List.copyOf(violatingDocuments);
   }
 }

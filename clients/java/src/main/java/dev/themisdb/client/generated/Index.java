@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param state ready: queries use it, and a unique index holds. failed: a unique index could not be
  *     built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
- *     rejects new ones; or a node cannot build a vector or full-text index at present
+ *     rejects new ones; or a vector index cannot find some documents, and serves the others; or a
+ *     node cannot build a vector or full-text index at present
  * @param progress the fraction of the collection that is indexed
  * @param createdAt when it was created (RFC 3339)
  * @param unique whether no two documents may have the same values; null if absent
@@ -77,7 +78,8 @@ public record Index(
    *     absent
    * @param state ready: queries use it, and a unique index holds. failed: a unique index could not
    *     be built, and has no effect; or a recovery from quorum loss left duplicates in it, and it
-   *     rejects new ones; or a node cannot build a vector or full-text index at present
+   *     rejects new ones; or a vector index cannot find some documents, and serves the others; or a
+   *     node cannot build a vector or full-text index at present
    * @param progress the fraction of the collection that is indexed
    * @param createdAt when it was created (RFC 3339)
    * @param unique whether no two documents may have the same values; null if absent

@@ -11,7 +11,8 @@ import java.util.Objects;
  *
  * @param column the affected attribute; empty for the document as a whole
  * @param pointer where in the document, as a JSON pointer (RFC 6901)
- * @param rule the violated rule: a JSON Schema keyword, the name of a check, or {@code primary_key}
+ * @param rule the violated rule: a JSON Schema keyword, the name of a check, a foreign key or a
+ *     graph, {@code primary_key}, or {@code dimensions} for a vector index
  * @param message a human-readable message; do not parse it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -25,8 +26,8 @@ public record Violation(
    *
    * @param column the affected attribute; empty for the document as a whole
    * @param pointer where in the document, as a JSON pointer (RFC 6901)
-   * @param rule the violated rule: a JSON Schema keyword, the name of a check, or {@code
-   *     primary_key}
+   * @param rule the violated rule: a JSON Schema keyword, the name of a check, a foreign key or a
+   *     graph, {@code primary_key}, or {@code dimensions} for a vector index
    * @param message a human-readable message; do not parse it
    */
   public Violation {
