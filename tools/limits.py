@@ -155,7 +155,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
         Limit("text attributes of a hybrid search", "VectorSearch/text_attributes/maxItems"),
         Limit("text of `MATCH_TEXT`", "query.fulltext.search_box:WORDS_MAX", "words"),
-        Limit("its synonyms, and its stop words", "query.fulltext.search_box:LISTED_MAX"),
+        Limit("its synonyms, and its stop words", "query.fulltext.search_options:LISTED_MAX"),
     ),
     "Access control": (
         Limit("users", "admin.users:USERS_MAX"),

@@ -16,6 +16,7 @@ from robustness.model_based.oracle import Ranking
 
 _TYPO_LETTERS_MIN: Final = 4
 _PREFIX_TYPO_LETTERS_MIN: Final = 5
+_RESPELLED_LETTERS_MIN: Final = 4
 
 
 def _mistyped(random: Random) -> str:
@@ -31,6 +32,11 @@ def _on_words(text: str, holds: Callable[[list[str]], bool]) -> Expression:
 def _typed_text(build: Builder) -> Expression:
     random = build.values
     words = [_mistyped(random) for _ in range(random.randint(1, 2))]
+    if (respelling := random.random()) < 0.15:
+        words[0] = data.word(random) + data.word(random)
+    elif respelling < 0.3:
+        whole = random.choice(data.WORDS)
+        words = [whole[:2], whole[2:]]
     phrase = (data.word(random), data.word(random)) if random.random() < 0.25 else None
     excluded = [data.word(random)] * (random.random() < 0.3)
     is_unfinished = random.random() < 0.5
@@ -51,7 +57,11 @@ def _typed_text(build: Builder) -> Expression:
     def holds(found: list[str]) -> bool:
         if (phrase and phrase not in pairwise(found)) or not set(excluded).isdisjoint(found):
             return False
-        present = [any(is_meant(at, one) for one in found) for at in range(len(words))]
+        joined = {first + second for first, second in pairwise(found)}
+        has_both = len(words) == 2 and len(both := "".join(words)) >= _RESPELLED_LETTERS_MIN and both in found
+        present = [
+            has_both or word in joined or any(is_meant(at, one) for one in found) for at, word in enumerate(words)
+        ]
         return all(present) if needs_all else bool(phrase) or any(present)
 
     options = f"{{operator: '{'and' if needs_all else 'or'}', typos: {str(has_typos).lower()}}}"

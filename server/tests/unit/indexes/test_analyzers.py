@@ -11,7 +11,16 @@ import Stemmer  # type: ignore[import-not-found]
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.indexes.fulltext.analyzers import ANALYZERS, IDENTITY, index_terms, query_terms, strings_in, tokenize
+from themis_server.indexes.fulltext.analyzers import (
+    ANALYZERS,
+    IDENTITY,
+    index_terms,
+    query_terms,
+    strings_in,
+    tokenize,
+    unstemmed,
+)
+from themis_server.indexes.fulltext.word_parts import bare
 from tools.matrices import is_sampled
 
 
@@ -20,6 +29,7 @@ from tools.matrices import is_sampled
     [
         ("identity", "As it is", ["As it is"]),
         ("text_en", "Can't stop: 3.14, e.g. running_shoes!", ["can't", "stop", "3.14", "e.g", "running_sho"]),
+        ("text_en", "C++ .NET --force $5 getUsers", ["c", "net", "forc", "5", "getus"]),
         ("text_de", "Über 3 Bäume", ["uber", "3", "baum"]),
         ("text_fr", "Les élèves étudiaient", ["le", "elev", "etudi"]),
         ("text_ru", "Новые книги", ["нов", "книг"]),
@@ -30,10 +40,26 @@ def test_a_text_becomes_words(analyzer: str, text: str, words: list[str]) -> Non
 
 
 @pytest.mark.medium
-@given(st.text("abAZ09_.,;:'- \n\t\"\x00/", max_size=12))
+@given(st.text("abAZ09_.,;:'- \n\t\"\x00/+#@$", max_size=12))
 def test_words_of_ascii_texts_are_those_of_unicode(text: str) -> None:
     by_unicode = regex.findall(r"\b\w.*?\b", text.lower(), regex.V1 | regex.WORD | regex.DOTALL)
-    assert tokenize(text) == by_unicode
+    assert [bare(word).lower() for word in tokenize(text)] == by_unicode
+    assert tokenize(f"{text} é") == [*tokenize(text), "é"]
+
+
+@pytest.mark.parametrize(
+    ("text", "terms"),
+    [
+        ("io.FileNotFound", "io filenotfound .filenotfound file not found iofilenotfound"),
+        ("__init__ plan_2.pdf", "init plan 2 plan2 pdf .pdf"),
+        ("HTTPServer URLs", "httpserver http server urls"),
+        ("1.5TB 1.2.3 a1b2c3d4", "1.5tb 1.5 tb 1.2.3 a1b2c3d4"),
+        ("C++17, C# --force a+b 1+1", "c c++ 17 c c# force --force a b 1 1"),
+        ("ÉtéChaud_Straße", "etechaud ete chaud strasse etechaudstrasse"),
+    ],
+)
+def test_the_unstemmed_field_has_the_parts_of_words(text: str, terms: str) -> None:
+    assert index_terms(text, unstemmed("text_en")) == terms.split()
 
 
 def test_texts_are_found_in_arrays() -> None:

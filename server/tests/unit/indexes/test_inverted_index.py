@@ -14,8 +14,10 @@ from hypothesis import strategies as st
 from server.tests.unit.indexes.in_memory import segment_of
 from themis_server.indexes import segments
 from themis_server.indexes.fulltext import inverted_index
+from themis_server.indexes.fulltext.analyzers import unstemmed
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment, field_names
-from themis_server.indexes.fulltext.terms import TermPattern
+from themis_server.indexes.fulltext.postings import PostingsReader
+from themis_server.indexes.fulltext.terms import Term, TermPattern
 from themis_server.indexes.segments import KEY_BYTES, NO_KEYS, MemoryWriter, Part, Segment
 from themis_server.storage import values
 
@@ -31,11 +33,15 @@ def segment(texts: list[str], first: int = 0) -> Segment[TextSegment]:
     return segment_of(FORMAT, [(at.to_bytes(KEY_BYTES), one) for at, one in enumerate(stored, first)])
 
 
+def postings(of: Segment[TextSegment], term: Term) -> np.ndarray:
+    return PostingsReader(of.content[BODY], lambda _: None).postings(term)
+
+
 def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
     """For each entity its words, and how often it has them."""
     words, found = of.content[BODY], {}
     for row, key in enumerate(segments.key_list(of.keys_at(np.arange(len(of))))):
-        having = {word: words.find(word) for word in ("a", "and", "dog", "fox", "ran")}
+        having = {word: postings(of, word) for word in ("a", "and", "dog", "fox", "ran")}
         counts = {word: int(one[one[:, 0] == row, 1].sum()) for word, one in having.items()}
         found[int.from_bytes(key)] = {word: count for word, count in counts.items() if count}
         assert sum(counts.values()) == words.lengths[row]
@@ -45,7 +51,7 @@ def content(of: Segment[TextSegment]) -> dict[int, dict[str, int]]:
 def test_words_are_counted_by_their_stems() -> None:
     of = segment(["A dog and dogs", "", "dog"])
     assert list(content(of).values()) == [{"a": 1, "dog": 2, "and": 1}, {}, {"dog": 1}]
-    assert len(of.content[BODY].find("fox")) == 0
+    assert len(postings(of, "fox")) == 0
 
 
 @given(old=_TEXTS, new=_TEXTS, data=st.data())
@@ -63,8 +69,8 @@ def test_a_merge_keeps_the_live_rows(old: list[str], new: list[str], data: st.Da
 
 @given(texts=_TEXTS, postings_max=st.integers(1, 6))
 def test_a_build_in_runs_gives_the_same_bytes(texts: list[str], postings_max: int) -> None:
-    form = TextFormat(field_names([BODY, Field("body", "text_de")]))
-    pages = [[values.pack(1, msgspec.json.encode({"body": text}))] for text in texts]
+    form = TextFormat(field_names([BODY, Field("body", "text_de"), Field("body", unstemmed("text_en"))]))
+    pages = [[values.pack(1, msgspec.json.encode({"body": text.replace(" D", "D")}))] for text in texts]
     at_once, in_runs = MemoryWriter(), MemoryWriter()
     form.build(pages, at_once)
     with patch.object(inverted_index, "_POSTINGS_MAX", postings_max):
@@ -94,6 +100,6 @@ def test_a_merge_gives_the_bytes_of_a_build(old, new, postings_max, data) -> Non
 
 def test_long_terms_stay_distinct_and_have_their_prefix() -> None:
     stem = "x" * 200
-    words = segment([stem + "a", stem + "b", "xx"]).content[BODY]
-    assert [words.find(stem + end)[:, 0].tolist() for end in ("a", "b", "")] == [[0], [1], []]
-    assert sorted(words.expand(TermPattern("x" * 64, is_prefix=True))[:, 0]) == [0, 1]
+    words = segment([stem + "a", stem + "b", "xx"])
+    assert [postings(words, stem + end)[:, 0].tolist() for end in ("a", "b", "")] == [[0], [1], []]
+    assert sorted(postings(words, TermPattern("x" * 64, is_prefix=True))[:, 0]) == [0, 1]

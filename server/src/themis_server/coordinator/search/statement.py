@@ -7,15 +7,13 @@ from itertools import groupby
 from textwrap import indent
 from typing import Any, Final
 
-import msgspec
-
 from themis_server.coordinator import document_filters
 from themis_server.coordinator.documents.statements import DocumentStatement, result_row
 from themis_server.coordinator.search.request import Search, VectorRanking
 from themis_server.indexes.paths import AttributePath
 from themis_server.query.filters.aql import BindParameters, filter_clauses
 from themis_server.query.filters.conditions import position_of
-from themis_server.query.fulltext.search_box import SearchOptions, restrictions
+from themis_server.query.fulltext.search_box import restrictions
 
 MEASURES: Final = {
     "cosine": ("APPROX_NEAR_COSINE", "DESC", "near"),
@@ -144,7 +142,7 @@ class _Compiler:
             text += f"\n  FILTER near <= {self._bind('max_distance', min(1 / vector.min_similarity - 1, _FAR))}"
         elif vector.metric != "l2" and vector.min_similarity is not None:
             text += f"\n  FILTER near >= {self._bind('min_similarity', vector.min_similarity)}"
-        if required := restrictions(search.query, msgspec.convert(search.options, SearchOptions)):
+        if required := restrictions(search.query):
             arguments = f"{self._bind('restrictions', required)}, {self._options()}"
             text += f"\n  FILTER MATCH_TEXT([{', '.join(self.fields())}], {arguments})"
         return text

@@ -15,7 +15,9 @@ from unicodedata import normalize, unidata_version
 import regex
 import Stemmer  # type: ignore[import-not-found]
 
-_REVISION: Final = 2
+from themis_server.indexes.fulltext.word_parts import PAUSES, bare, is_plain, parts_of
+
+_REVISION: Final = 3
 """Increment with any change that alters the terms of some text."""
 VERSION: Final = f"{_REVISION} {unidata_version} {regex.__version__} {Stemmer.version()}"
 """Full-text indexes built by another version are rebuilt."""
@@ -62,13 +64,18 @@ _SYMBOLS: Final = regex.compile(
     r"(?<![\p{L}\p{N}]{3}|\d)[²³](*SKIP)(*FAIL)|[[\p{So}\p{No}]--[\p{Alphabetic}\u2080-\u2089]]+", regex.V1
 )
 """NFKC makes letters and digits of ™, ½ and footnote marks, which must not join a word. Those of m² and CO₂ do."""
-_WORDS: Final = regex.compile(r"\b[\w--\p{M}].*?\b", regex.V1 | regex.WORD | regex.DOTALL)
+_BEFORE: Final = r"(?:(?=[-.#@$])(?:(?<![A-Za-z0-9_-])(?:--|[#@$])(?=[A-Za-z0-9_])|(?<!\.)\.(?=[A-Za-z])))?"
+_AFTER: Final = r"(?=[+#])(?<=[A-Za-z0-9])(?:\+\+|#|\+(?![0-9]))(?![A-Za-z_+#])"
+"""The symbols of names such as .NET, --force and C++. Only the unstemmed field keeps them."""
+_WORDS: Final = regex.compile(
+    rf"{_BEFORE}\b[\w--\p{{M}}].*?\b(?:{_AFTER}|(?<=\p{{Han}})[{PAUSES}])?", regex.V1 | regex.WORD | regex.DOTALL
+)
 """Words as Unicode delimits them (UAX 29): "can't" is one, and so is "3.14"."""
 _ASCII_WORDS: Final = re.compile(
-    r"[a-z0-9_]+(?:[.',:;](?=[a-z0-9])(?:(?<=[a-z][.':])(?=[a-z])|(?<=[0-9][.,;'])(?=[0-9]))[a-z0-9_]+)*"
+    rf"{_BEFORE}\w+(?:[.',:;](?:(?<=[A-Za-z][.':])(?=[A-Za-z])|(?<=[0-9][.,;'])(?=[0-9]))\w+)*(?:{_AFTER})?", re.ASCII
 )
 """The same for a text of ASCII characters, four times as fast."""
-_CHUNKS: Final = regex.compile(r"[^\s\u3002]+")
+_CHUNKS: Final = regex.compile(r"[^\s\u3002]+\u3002?")
 _SEGMENTS: Final = regex.compile(r".+?(?:\b|$)", regex.V1 | regex.WORD | regex.DOTALL)
 _ACCENTS: Final = regex.compile(
     r"(?<=[\p{Latin}\p{Greek}\p{Hebrew}\p{Arabic}\p{Syriac}\p{Common}--\p{Lm}])\p{Mn}+"
@@ -90,19 +97,22 @@ Tokenizer = Callable[[str], list[str]]
 
 
 def tokenize(text: str) -> list[str]:
-    """Return the words of a text, case-folded and in NFKC."""
+    """Return the words of a text in NFKC, with their case and their symbols."""
     if text.isascii():
-        return _ASCII_WORDS.findall(text.lower())
+        return _ASCII_WORDS.findall(text)
     text = _MANY_MARKS.sub(r"\1", _IGNORED.sub("", _APOSTROPHES.sub("'", text)))
-    text = normalize("NFKC", normalize("NFKC", _SYMBOLS.sub(r" \g<0> ", text)).casefold())
+    text = normalize("NFKC", _SYMBOLS.sub(r" \g<0> ", text))
     found: list[str] = _WORDS.findall(text.replace("\u2044", "/"))  # NFKC writes ½ with a fraction slash
     return found
 
 
 def located_words(text: str) -> tuple[list[str], list[tuple[int, int]]]:
-    """Return the words of a text, and the offsets at which each starts and ends in it."""
+    """Return the words of a text, and the offsets at which each starts and ends in it.
+
+    Where the text does not have a word letter for letter, the offsets leave out its symbols.
+    """
     if text.isascii():
-        found = list(_ASCII_WORDS.finditer(text.lower()))
+        found = list(_ASCII_WORDS.finditer(text))
         return [word[0] for word in found], [word.span() for word in found]
     words: list[str] = []
     places: list[tuple[int, int]] = []
@@ -110,15 +120,17 @@ def located_words(text: str) -> tuple[list[str], list[tuple[int, int]]]:
         whole, at = tokenize(chunk[0]), chunk.start()
         parts = [(word, one.span()) for one in _SEGMENTS.finditer(chunk[0]) for word in tokenize(one[0])]
         words += whole
-        if whole == [word for word, _ in parts]:
-            places += [(at + start, at + end) for _, (start, end) in parts]
-        else:  # normalization has moved a boundary, as in m²
+        if list(map(bare, whole)) != [word for word, _ in parts]:  # normalization has moved a boundary, as in m²
             places += [chunk.span()] * len(whole)
+            continue
+        for word, (part, (start, end)) in zip(whole, parts, strict=True):
+            first = at + start - word.index(part)
+            places.append((first, first + len(word)) if text.startswith(word, first) else (at + start, at + end))
     return words, places
 
 
 def unstemmed(analyzer: str) -> str:
-    """Return the internal variant of a text analyzer that does not stem, for prefixes and typos."""
+    """Return the internal variant of a text analyzer that does not stem, and gives the parts of each word."""
     return analyzer + _UNSTEMMED
 
 
@@ -135,31 +147,43 @@ class TermCache(dict[str, tuple[str, ...]]):
     """Maps a word to its index terms in one language, computed on first use.
 
     The first term is the stem. A stemmer needs the accents of a suffix, so the unaccented spelling may have a different
-    stem (université: univers; universite: universit), which becomes a second term.
+    stem (université: univers; universite: universit), which becomes a second term. An unstemmed analyzer has a
+    term for each of `parts_of` the word.
     """
 
     def __init__(self, analyzer: str) -> None:
         super().__init__()
         language = _LANGUAGES[analyzer.removesuffix(_UNSTEMMED)]
+        self._has_parts = is_unstemmed(analyzer)
         # The stemmer needs no cache of its own.
-        self._stem = str if is_unstemmed(analyzer) else Stemmer.Stemmer(language.stemmer, 0).stemWord
+        self._stem = str if self._has_parts else Stemmer.Stemmer(language.stemmer, 0).stemWord
         self._elisions = frozenset(language.elisions.split())
         self._foreign = re.compile(f"[^{language.letters}']+")
 
     def __missing__(self, word: str) -> tuple[str, ...]:
         if len(self) >= _CACHE_SIZE:
             self.clear()
-        head, _, rest = word.partition("'")
-        own = rest if rest and head in self._elisions else word
-        found: tuple[str, ...]
-        if own.isascii():
-            found = (self._term(own),)
+        if self._has_parts and not is_plain(word):
+            found = tuple([self._terms(part.text)[0] for part in parts_of(word)[0]])
         else:
-            own = self._foreign.sub(_fold_accents, own)
-            found = tuple(dict.fromkeys(map(self._term, (own, _without_accents(own)))))
+            found = self._terms(bare(word))
         if len(word) <= _CACHED_WORD_MAX:
             self[word] = found
         return found
+
+    def term(self, word: str) -> str:
+        """Return the query term of a word, or for an unstemmed analyzer that of a part."""
+        return (self._terms(word) if self._has_parts else self[word])[0]
+
+    def _terms(self, word: str) -> tuple[str, ...]:
+        word = word.lower() if word.isascii() else normalize("NFKC", word.casefold())
+        head, _, rest = word.partition("'")
+        own = rest if rest and head in self._elisions else word
+        if own.isascii():
+            return (self._term(own),)
+        own = self._foreign.sub(_fold_accents, own)
+        spellings = (own,) if self._has_parts else (own, _without_accents(own))
+        return tuple(dict.fromkeys(map(self._term, spellings)))
 
     def _term(self, spelling: str) -> str:
         # A stemmer without a possessive rule strips the s of McDonald's and leaves the apostrophe.

@@ -44,9 +44,17 @@ def _matches(text: str, sought: Sequence[tuple[str, Term]]) -> list[Span]:
     """Return disjoint spans in order."""
     words, places = located_words(text)
     analyzed = {analyzer: AnalyzedText(text, analyzer, lambda _: words) for analyzer in dict(sought)}
-    found = {
-        (places[one[0]][0], places[one[-1]][1]) for analyzer, term in sought for one in analyzed[analyzer].spans(term)
-    }
+
+    def offset(word: int, within: int, side: int) -> int:
+        """Only a word that the text has letter for letter can be marked in part."""
+        return places[word][0] + within if text.startswith(words[word], places[word][0]) else places[word][side]
+
+    found: set[Span] = set()
+    for analyzer, term in sought:
+        # A prefix matches both the first part of a word and all of it. The shortest stays.
+        longest_first = sorted(analyzed[analyzer].occurrences(term), key=lambda one: (-one.end, one.first))
+        shortest = {one.start: one for one in longest_first}
+        found.update([(offset(*one.first, 0), offset(*one.last, 1)) for one in shortest.values()])
     merged: list[Span] = []
     for start, end in sorted(found):
         if merged and start <= merged[-1][1]:

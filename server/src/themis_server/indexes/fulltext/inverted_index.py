@@ -3,7 +3,7 @@
 A field has seven sections, which a search uses as they are mapped:
 
     postings          a row and the term's frequency in it, 4 bytes each; ordered by term, then by row
-    positions         4 bytes each: for each posting, the numbers of its words in the row; none in an unstemmed field
+    positions         4 bytes each: for each posting, its positions in the row, with lengths as in `word_parts`
     dictionary        a finite state transducer from each term to its ordinal
     starts            8 bytes each: where each term's postings start, and the end
     position starts   the same for the positions
@@ -29,6 +29,7 @@ import numpy.typing as npt
 from themis_server.indexes.derived_files import Buffer
 from themis_server.indexes.fulltext.analyzers import IDENTITY, is_unstemmed, strings_in, term_cache, tokenize
 from themis_server.indexes.fulltext.terms import PATTERN_LENGTH_MAX, TermDictionary, TermPattern
+from themis_server.indexes.fulltext.word_parts import LENGTH_BITS, is_plain, parts_of
 from themis_server.indexes.paths import PathReader
 from themis_server.indexes.segments import RowMask, Rows, SectionWriter
 
@@ -74,28 +75,14 @@ class FieldIndex:
         self._totals: tuple[int, int] = documents, tokens
         self._last: tuple[RowMask | None, int, int] = None, documents, tokens
 
-    def find(self, term: str) -> IntArray:
-        """Return the postings of a term."""
-        at = self.terms.find(_dictionary_key(term))
-        return self.postings[:0] if at is None else self.postings[self.starts[at] : self.starts[at + 1]]
-
-    def find_positions(self, term: str) -> IntArray:
-        """Return the positions of a term, in the order of its postings."""
-        at, starts = self.terms.find(_dictionary_key(term)), self.position_starts
-        return self.positions[:0] if at is None else self.positions[starts[at] : starts[at + 1]]
-
-    def expand(self, pattern: TermPattern) -> IntArray:
-        """Return the postings of all terms that match a pattern, term by term."""
-        if not pattern.edits:
-            if not pattern.is_prefix:
-                return self.find(pattern.text)
-            first, end = self.terms.prefix_range(pattern.text)
-            return self.postings[self.starts[first] : self.starts[end]]
-        ordinals = np.frombuffer(self.terms.accepted(pattern.automaton), np.uint32)
-        if not len(ordinals):
-            return self.postings[:0]
-        starts = self.starts[ordinals]
-        return self.postings.take(_ranges(starts, self.starts[1:][ordinals] - starts), axis=0)
+    def ordinals(self, term: str | TermPattern) -> Sequence[int] | IntArray:
+        """Return the ascending ordinals of a term, or of all terms that match a pattern."""
+        if isinstance(term, str):
+            at = self.terms.find(_dictionary_key(term))
+            return () if at is None else (at,)
+        if term.edits:
+            return np.frombuffer(self.terms.accepted(term.automaton), np.uint32)
+        return range(*self.terms.prefix_range(term.text)) if term.is_prefix else self.ordinals(term.text)
 
     def totals(self, live: RowMask | None) -> tuple[int, int]:
         """Return how many live rows have a term, and the sum of their lengths. Adjusts the previous answer."""
@@ -146,24 +133,30 @@ class _Inverter(dict[str, int]):
         term_counts, words = np.array([0, *map(len, by_word)]), np.frombuffer(self.words, np.uint32)
         repeats, ends = term_counts[words], np.frombuffer(self._ends, np.int64)
         terms = np.frombuffer(ordinals, np.uint32)[term_ids].astype(np.int64)
-        keys = terms[_ranges((term_counts.cumsum() - term_counts)[words], repeats)] << _ROW_BITS
-        keys |= np.arange(len(words)).repeat(repeats)
+        firsts = term_counts.cumsum() - term_counts
+        entries = ranges(firsts[words], repeats)
+        keys = terms[entries] << _ROW_BITS | np.arange(len(entries))
         keys.sort()  # by term, then by row and position
         offsets = keys & _ROW_MASK
-        rows = np.arange(len(ends) - 1).repeat(ends[1:] - ends[:-1])[offsets]
+        word_at = np.arange(len(words)).repeat(repeats)[offsets]
+        rows = np.arange(len(ends) - 1).repeat(ends[1:] - ends[:-1])[word_at]
         pairs, counts = count_runs(keys - offsets + rows)
         postings = np.empty((len(pairs), 2), np.uint32)
         postings[:, 0], postings[:, 1] = pairs & _ROW_MASK, counts
         bounds, lengths = np.arange(len(ids) + 1) << _ROW_BITS, np.bincount(rows, minlength=len(ends) - 1)
-        if is_unstemmed(analyzer):
-            positions, position_starts = b"", np.zeros(len(bounds), np.int64)
-        else:
-            positions, position_starts = (offsets - ends[rows]).astype(np.uint32).tobytes(), keys.searchsorted(bounds)
-        closing = _closing_sections(pairs.searchsorted(bounds), position_starts, lengths.astype(np.uint32))
-        return [postings.tobytes(), positions, dictionary, *closing]
+        widths, within = np.ones(len(term_counts), np.int64), np.zeros(len(terms), np.int64)
+        for word, number in self.items() if is_unstemmed(analyzer) else ():
+            if not is_plain(word):
+                parts, widths[number] = parts_of(word)
+                first = firsts[number]
+                within[first : first + len(parts)] = [(one.position << LENGTH_BITS) + one.length - 1 for one in parts]
+        starts = np.concatenate([[0], widths[words].cumsum()])
+        positions = ((starts[word_at] - starts[ends][rows]) << LENGTH_BITS) + within[entries[offsets]]
+        closing = _closing_sections(pairs.searchsorted(bounds), keys.searchsorted(bounds), lengths.astype(np.uint32))
+        return [postings.tobytes(), positions.astype(np.uint32).tobytes(), dictionary, *closing]
 
 
-def _ranges(starts: IntArray, sizes: IntArray) -> IntArray:
+def ranges(starts: IntArray, sizes: IntArray) -> IntArray:
     """Return the concatenation of the ranges that have these starts and sizes."""
     offsets = (starts - sizes.cumsum(dtype=np.int64) + sizes).repeat(sizes)
     return np.asarray(offsets + np.arange(len(offsets)))
@@ -266,13 +259,11 @@ def _merge_field(parts: Sequence[FieldIndex], moves: Sequence[Rows], lengths: In
     for new, kept in zip(ordinals, sizes, strict=True):
         starts[:, new[kept[0] > 0] + 1] += kept[:, kept[0] > 0]
     starts = starts.cumsum(axis=1)
-    if not any(len(part.positions) for part in parts):
-        starts[1] = 0
     bounds = _chunk_bounds(starts.max(axis=0))
     chunks = list(zip(*[pairwise(new.searchsorted(bounds).tolist()) for new in ordinals], strict=True))
     merge = partial(_MergedChunk, parts, moves, ordinals)
     out.add(merge(spans).postings().tobytes() for spans in chunks)
-    out.add(merge(spans).positions().tobytes() for spans in chunks if starts[1, -1])
+    out.add(merge(spans).positions().tobytes() for spans in chunks)
     for section in (dictionary, *_closing_sections(starts[0], starts[1], lengths)):
         out.add([section])
 
@@ -321,4 +312,4 @@ class _MergedChunk:
     def positions(self) -> IntArray:
         counts = self._postings[:, 1].astype(np.int64)
         starts = counts.cumsum() - counts
-        return np.concatenate(self._positions)[_ranges(starts[self._order], counts[self._order])]
+        return np.concatenate(self._positions)[ranges(starts[self._order], counts[self._order])]

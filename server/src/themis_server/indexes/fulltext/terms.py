@@ -1,29 +1,34 @@
-"""What a full-text query looks for: terms, patterns of terms, and phrases.
+"""What a full-text query looks for: terms, patterns of terms, phrases and alternatives.
 
-Patterns and phrases are scored like one term, with their own frequency in a document and in the collection.
+Each is scored like one term, with its own frequency in a document and in the collection.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property, lru_cache
-from itertools import chain
-from typing import Any, Final, TypeAlias
+from itertools import accumulate, chain
+from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
 
 from themis_native import LevenshteinAutomaton, TermDictionary
-from themis_server.indexes.fulltext.analyzers import Tokenizer, strings_in, terms_by_position, tokenize
+from themis_server.indexes.fulltext.analyzers import IDENTITY, Tokenizer, is_unstemmed, strings_in, term_cache, tokenize
+from themis_server.indexes.fulltext.word_parts import Part, bare, is_plain, parts_of
 
 __all__ = [
     "EDITS_MAX",
     "PATTERN_LENGTH_MAX",
     "AnalyzedText",
+    "Either",
+    "Occurrence",
     "Phrase",
+    "Split",
     "Term",
     "TermDictionary",
     "TermPattern",
+    "either_of",
     "phrase_of",
 ]
 
@@ -47,58 +52,142 @@ class TermPattern(msgspec.Struct, frozen=True, array_like=True, tag=True, dict=T
         """Accepts exactly those terms."""
         return _automaton(self.text, self.edits, self.is_prefix)
 
-
-class Phrase(msgspec.Struct, frozen=True, array_like=True, tag=True):
-    """The terms of consecutive words of one string."""
-
-    terms: tuple[str, ...]
-
-
-Term: TypeAlias = str | TermPattern | Phrase
+    def covers(self, term: Term) -> bool:
+        """Whether it evidently accepts all that a term does."""
+        if isinstance(term, TermPattern):
+            return term.text == self.text and term.edits <= self.edits and term.is_prefix <= self.is_prefix
+        return term == self.text
 
 
-def phrase_of(terms: Iterable[str]) -> str | Phrase:
+class Phrase(msgspec.Struct, frozen=True, array_like=True, tag=True, cache_hash=True):
+    """Terms that follow each other in one string. Occurrences that end together count once."""
+
+    terms: tuple[Term, ...]
+
+
+class Either(msgspec.Struct, frozen=True, array_like=True, tag=True, cache_hash=True):
+    """Any of some terms, as an element of a phrase."""
+
+    terms: tuple[Term, ...]
+
+
+class Split(msgspec.Struct, frozen=True, array_like=True, tag=True):
+    """A word that is written as two."""
+
+    text: str
+
+    def phrases(self, is_term: Callable[[str], object]) -> list[Phrase]:
+        """Return the ways to cut it into two terms of a dictionary."""
+        text = self.text
+        return [
+            Phrase((text[:at], text[at:])) for at in range(1, len(text)) if is_term(text[:at]) and is_term(text[at:])
+        ]
+
+
+Term: TypeAlias = str | TermPattern | Phrase | Either | Split
+
+
+def phrase_of(terms: Iterable[Term]) -> Term:
     """Return what matches one or more consecutive terms."""
     listed = tuple(terms)
     return listed[0] if len(listed) == 1 else Phrase(listed)
+
+
+def either_of(terms: Sequence[Term]) -> Term:
+    """Return what matches any of one or more terms."""
+    return terms[0] if len(terms) == 1 else Either(tuple(terms))
+
+
+class Occurrence(NamedTuple):
+    """Where a text has a term."""
+
+    start: int
+    end: int
+    """The range of its positions."""
+    first: tuple[int, int]
+    last: tuple[int, int]
+    """Where its characters start and end: the number of a word, and an offset in that word."""
 
 
 class AnalyzedText:
     """The terms of a string, or of the strings in an array. It counts them as the inverted index does."""
 
     def __init__(self, value: Any, analyzer: str, words_of: Tokenizer = tokenize) -> None:
-        self._words: list[tuple[str, ...]] = []
+        self._has_parts = is_unstemmed(analyzer)
+        self._words: list[str] = []
+        self._terms_by_word: list[tuple[str, ...]] = []
         for text in strings_in(value):
-            self._words += terms_by_position(text, analyzer, words_of)
-            self._words.append(())
-        self.terms = list(chain.from_iterable(self._words))
+            words = [text] if analyzer == IDENTITY else words_of(text)
+            self._terms_by_word += [(text,)] if analyzer == IDENTITY else map(term_cache(analyzer).__getitem__, words)
+            self._words += words
+            # This takes a position, so that no phrase continues in the next string.
+            self._terms_by_word.append(())
+            self._words.append("0")
+        self.terms = list(chain.from_iterable(self._terms_by_word))
         self._counts: dict[Term, int] = Counter(self.terms)
-        """Also those of the patterns and phrases that were asked for."""
+        """Also those of the other kinds of terms that were asked for."""
+        self._occurrences: dict[Term, list[Occurrence]] = {}
 
     def frequency(self, term: Term) -> int:
         """Return how often a term occurs."""
         if isinstance(term, str):
             return self._counts.get(term, 0)
         if (count := self._counts.get(term)) is None:
-            count = self._counts[term] = (
-                term.automaton.count(self.terms) if isinstance(term, TermPattern) else len([*self._phrase_starts(term)])
-            )
+            if isinstance(term, TermPattern):
+                count = term.automaton.count(self.terms)
+            else:
+                count = len({one.end for one in self.occurrences(term)})
+            self._counts[term] = count
         return count
 
-    def spans(self, term: Term) -> Iterator[range]:
-        """Yield the numbers of the words of each occurrence of a term in a single string."""
-        if not self.frequency(term):
-            return
-        if isinstance(term, TermPattern):
-            count = term.automaton.count
-            yield from (range(at, at + 1) for at, terms in enumerate(self._words) if count(list(terms)))
-        else:
-            phrase = Phrase((term,)) if isinstance(term, str) else term
-            yield from (range(at, at + len(phrase.terms)) for at in self._phrase_starts(phrase))
+    def occurrences(self, term: Term) -> list[Occurrence]:
+        """Return those of a term, in no order."""
+        if (found := self._occurrences.get(term)) is None:
+            if isinstance(term, str | TermPattern):
+                found = self._of_words(term) if self.frequency(term) else []
+            elif isinstance(term, Phrase):
+                found = self._of_phrase(term) if all(map(self._may_occur, term.terms)) else []
+            else:
+                choices = term.terms if isinstance(term, Either) else term.phrases(self._counts.get)
+                found = list(chain.from_iterable(map(self.occurrences, choices)))
+            self._occurrences[term] = found
+        return found
 
-    def _phrase_starts(self, phrase: Phrase) -> Iterator[int]:
-        words, first = self._words, phrase.terms[0]
-        if all(map(self._counts.__contains__, phrase.terms)):
-            for start in range(len(words) - len(phrase.terms)):
-                if first in words[start] and all(term in words[at] for at, term in enumerate(phrase.terms, start)):
-                    yield start
+    def _may_occur(self, term: Term) -> bool:
+        return any(map(self.frequency, term.terms if isinstance(term, Either) else [term]))
+
+    def _of_words(self, term: str | TermPattern) -> list[Occurrence]:
+        accepted = {term} if isinstance(term, str) else {one for one in set(self.terms) if term.automaton.count([one])}
+        return [
+            Occurrence(
+                start := self._positions[at] + part.position, start + part.length, (at, part.start), (at, part.end)
+            )
+            for at, terms in enumerate(self._terms_by_word)
+            if not accepted.isdisjoint(terms)
+            for one, part in zip(terms, self._parts(self._words[at], len(terms)), strict=True)
+            if one in accepted
+        ]
+
+    def _parts(self, word: str, count: int) -> Sequence[Part]:
+        if self._has_parts:
+            return parts_of(word)[0]
+        start = word.index(text := bare(word))
+        return [Part(text, 0, 1, start, start + len(text))] * count
+
+    @cached_property
+    def _positions(self) -> Sequence[int]:
+        """The first of each word."""
+        if not self._has_parts:
+            return range(len(self._words))
+        return list(accumulate([1 if is_plain(word) else parts_of(word)[1] for word in self._words], initial=0))
+
+    def _of_phrase(self, phrase: Phrase) -> list[Occurrence]:
+        found = self.occurrences(phrase.terms[0])
+        for term in phrase.terms[1:]:
+            heads = {one.end: one for one in found}
+            found = [
+                Occurrence(head.start, one.end, head.first, one.last)
+                for one in self.occurrences(term)
+                if (head := heads.get(one.start))
+            ]
+        return found

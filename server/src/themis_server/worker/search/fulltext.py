@@ -13,16 +13,10 @@ from typing import Final, NamedTuple
 import numpy as np
 import numpy.typing as npt
 
-from themis_server.indexes.fulltext.inverted_index import (
-    Field,
-    FieldIndex,
-    IntArray,
-    TextSegment,
-    count_distinct,
-    count_runs,
-)
-from themis_server.indexes.fulltext.terms import Phrase, Term, TermPattern
-from themis_server.indexes.segments import Keys, Part, RowMask, Rows, key_list, sorted_keys
+from themis_server.indexes.fulltext.inverted_index import Field, IntArray, TextSegment, count_distinct
+from themis_server.indexes.fulltext.postings import PostingsReader, contains
+from themis_server.indexes.fulltext.terms import Term
+from themis_server.indexes.segments import Keys, Part, Rows, key_list, sorted_keys
 from themis_server.indexes.vector.ranking import Ranking, pages
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.store import (
@@ -52,8 +46,6 @@ _SCORE_TOLERANCE: Final = 1e-9
 _DENSE_FRACTION: Final = 1 / 16
 """From this fraction of all rows, an array with a place for every row beats sorting and binary search."""
 _CACHED_POSTINGS_MAX: Final = 2_000_000
-_DICTIONARY_COSTS: Final = (0, 2_000, 16_000)
-"""What searching a large dictionary with 0, 1 and 2 edits costs, in postings."""
 
 
 class Postings(NamedTuple):
@@ -67,7 +59,6 @@ class Postings(NamedTuple):
 FloatArray = npt.NDArray[np.float64]
 _NONE: Final = np.empty(0, np.int64)
 _NO_POSTINGS: Final = Postings(_NONE, _NONE, _NONE)
-_POSITION_BITS: Final = 32
 
 
 class MergedTextIndex:
@@ -81,6 +72,7 @@ class MergedTextIndex:
         self._firsts = list(accumulate([len(part.segment) for part in parts], initial=0))
         self._postings_left = postings_max
         self._postings: dict[tuple[Field, Term], Postings] = {}
+        self._readers: dict[Field, list[PostingsReader]] = {}
         self._cached = 0
         self._statistics: dict[Field, FieldStatistics] = {}
 
@@ -95,41 +87,19 @@ class MergedTextIndex:
         if (known := self._postings.get((field, term))) is not None:
             return known
         pieces = []
-        for (segment, live), first in zip(self.parts, self._firsts, strict=False):
-            words = segment.content[field]
-            if not len(found := self._postings_in(words, term)):
+        if (readers := self._readers.get(field)) is None:
+            readers = self._readers[field] = [PostingsReader(one.content[field], self._spend) for one in self._segments]
+        for (segment, live), first, reader in zip(self.parts, self._firsts, readers, strict=False):
+            if not len(found := reader.postings(term)):
                 continue
             if live is not None:
                 found = found.compress(live.take(found[:, 0]), axis=0)
             rows = found[:, 0].astype(np.int64)
-            pieces.append((rows + first, found[:, 1], words.lengths.take(rows)))
+            pieces.append((rows + first, found[:, 1], segment.content[field].lengths.take(rows)))
         columns = pieces[0] if len(pieces) == 1 else map(np.concatenate, zip(*pieces, strict=True))
         known = self._postings[field, term] = Postings(*columns) if pieces else _NO_POSTINGS
         self._cached += 1 + len(known.rows)
         return known
-
-    def _postings_in(self, words: FieldIndex, term: Term) -> IntArray:
-        if isinstance(term, Phrase):
-            return self._phrase_postings(words, term)
-        if isinstance(term, TermPattern):
-            self._spend(min(_DICTIONARY_COSTS[term.edits], len(words.starts)))
-        found = words.find(term) if isinstance(term, str) else words.expand(term)
-        self._spend(len(found))
-        if isinstance(term, str) or len(found) < 2:
-            return found
-        return _pairs(*count_distinct(found[:, 0].repeat(found[:, 1])))
-
-    def _phrase_postings(self, words: FieldIndex, phrase: Phrase) -> IntArray:
-        """Intersect the places at which each term would start the phrase, beginning with the rarest."""
-        lists = sorted([(words.find(term), at, term) for at, term in enumerate(phrase.terms)], key=lambda x: len(x[0]))
-        starts: IntArray | None = None
-        for postings, at, term in lists:
-            if not len(postings) or (starts is not None and not len(starts)):
-                return _NONE
-            self._spend(len(positions := words.find_positions(term)))
-            own = (postings[:, 0].astype(np.int64) << _POSITION_BITS).repeat(postings[:, 1]) + positions - at
-            starts = own if starts is None else starts[_contains(own, starts)]
-        return _NONE if starts is None else _pairs(*count_runs(starts >> _POSITION_BITS))
 
     def _spend(self, postings: int) -> None:
         self._postings_left -= postings
@@ -166,7 +136,7 @@ class MergedTextIndex:
 
     def _search(self, wanted: TextQuery) -> IntArray:
         if self._cached > _CACHED_POSTINGS_MAX:
-            self._postings, self._cached = {}, 0
+            self._postings, self._readers, self._cached = {}, {}, 0
         return self._matching(wanted)
 
     def _matching(self, wanted: TextQuery) -> IntArray:
@@ -190,9 +160,9 @@ class MergedTextIndex:
             if not len(found):
                 break
             if isinstance(part, NoneOf):
-                found = found[~_contains(self._matching(AnyOf(part.of)), found)]
+                found = found[~contains(self._matching(AnyOf(part.of)), found)]
             else:
-                found = found[_contains(self._matching(part), found)]
+                found = found[contains(self._matching(part), found)]
         return found
 
     def _union(self, lists: Sequence[IntArray]) -> IntArray:
@@ -272,18 +242,6 @@ class MergedTextIndex:
 
     def _entities(self, mask: SearchMask, keys: Keys) -> Iterator[Pair]:
         return entities_at(self._view, key_list(mask.select(keys)))
-
-
-def _contains(ascending: IntArray, wanted: IntArray) -> RowMask:
-    if not len(ascending):
-        return np.zeros(len(wanted), np.bool_)
-    return np.asarray(ascending[ascending[:-1].searchsorted(wanted)] == wanted)
-
-
-def _pairs(rows: IntArray, counts: IntArray) -> IntArray:
-    pairs = np.empty((len(rows), 2), np.uint32)
-    pairs[:, 0], pairs[:, 1] = rows, counts
-    return pairs
 
 
 class FieldStatistics:

@@ -4,17 +4,28 @@ from __future__ import annotations
 
 import html
 import re
+from itertools import pairwise
 from random import Random
 
+import msgspec
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from server.tests.unit.indexes.in_memory import segment_of
 from server.tests.unit.query.helpers import NOW_MS
 from server.tests.unit.query.optimizer.test_fulltext_search import search, store
-from themis_server.indexes.fulltext.analyzers import located_words, tokenize
+from themis_server.indexes.fulltext.analyzers import located_words, tokenize, unstemmed
+from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
+from themis_server.indexes.fulltext.postings import PostingsReader
+from themis_server.indexes.fulltext.terms import AnalyzedText
+from themis_server.indexes.segments import KEY_BYTES
 from themis_server.query.engine import Statement, execute_query
 from themis_server.query.errors import QueryError
+from themis_server.query.fulltext.search_box import SearchBox
+from themis_server.query.fulltext.search_options import SearchOptions
+from themis_server.query.store import term_matches
+from themis_server.storage import values
 
 PRODUCTS = {
     "phones": {"title": "Wireless headphones", "body": "Over the ear, with noise cancelling"},
@@ -49,6 +60,7 @@ SYNONYMS = {"synonyms": [["tv", "television"], ["nyc", "new york"], ["rodent pet
         ('noise -"noise cancelling"', {}, "wired"),
         ("-wireless -a -card -tv -studio", {}, "café"),
         ("4712 ", {}, ""),
+        ("garden s ", {"operator": "and"}, ""),
         ("television", SYNONYMS, "tv"),
         ("nyc", SYNONYMS, "tv"),
         ("rodent pet", {**SYNONYMS, "operator": "and"}, "mouse"),
@@ -104,6 +116,67 @@ def test_a_search_needs_paths_and_takes_its_analyzer() -> None:
         search("FOR d IN texts SEARCH MATCH_TEXT(LOWER(d.title), 'a') RETURN d")
     german = "FOR d IN texts SEARCH ANALYZER(MATCH_TEXT(d.title, 'fuchs', {typos: false}), 'text_de') RETURN d._key"
     assert search(german, store(has_words=True)) == ["4"]
+
+
+@pytest.mark.parametrize(
+    ("text", "ranked", "others"),
+    [
+        ("--overwrite", ["Pass --overwrite to replace the files that exist", "Overwrite"], ["Keep"]),
+        ("12-40", ["Heavy hinge of steel with screws, 12-40", "40-12", "12"], []),
+        ("上海", ["上海今天多云转晴，最高气温二十度", "晚上，海"], ["北京"]),
+        ("上海 天气", ["上海今天的天气很好，适合出门", "海上天气"], []),
+        ("dog food", ["A big bag of dry dog food for the winter", "Food, dog", "Dog"], []),
+        ("stainles ste", ["A bottle for hikers, of stainless steel", "Steel, stainless"], []),
+        ("iphone 15", ["A clear case for the iPhone 15", "15 iPhone"], []),
+        ("garden", ["Notes on the garden", "spring_garden_plan.pdf"], ["Kindergarten"]),
+        ("garden plan", ["spring_garden_plan.pdf", "plan_garden.pdf"], []),
+        ("gardn_plan", ["spring_garden_plan.pdf"], ["floor_plan.pdf"]),
+        ("FileNotFoundException", ["FileNotFoundException", "java.io.FileNotFoundException"], ["Not a file"]),
+        ("user_id", ["Look the user_id up in the table", "userId", "id of a user"], ["id"]),
+        ("UserByNmae", ["getUserByName"], ["getUserById"]),
+        ("wifi", ["WiFi", "Wi-Fi"], ["Fi Wi"]),
+        ("wi-fi", ["Wi-Fi", "wifi", "Fi Wi"], []),
+        ("smart phone", ["Smartphones", "Phone"], []),
+        ("500 gb", ["A fast disk of 500GB", "500 disks of 8 GB"], []),
+        ("500gb", ["500GB", "500 GB"], ["8 GB, 500 pieces"]),
+        ("xr20", ["XR-200"], ["XR-300"]),
+        ("c++", ["Learning C++ at home in a month", "Vitamin C"], ["Cat"]),
+        (".net", ["Web pages with ASP.NET and a database", "Net"], []),
+        ('"c#"', ["C#"], ["C", "C++"]),
+        ('"garden plan"', ["garden_plan.pdf"], ["plan_garden.pdf", "gardenplan"]),
+        ("book -c++", ["C book"], ["C++ book"]),
+        ("hub -wifi -garden", ["hub"], ["Wi-Fi hub", "garden_hub"]),
+    ],
+)
+def test_joined_split_and_adjacent_words_rank_in_order(text, ranked, others) -> None:
+    documents = {str(at): {"title": title} for at, title in enumerate([*others, *ranked[::-1]])}
+    for has_words in (False, True):
+        found = search(RANKED, store(documents, has_words=has_words), q=text, o={})
+        assert [documents[key]["title"] for key in found] == ranked
+
+
+_MIXED = st.lists(st.sampled_from([*"  _.-+#1猫，", "ab", "Ab", "cde", "Cde", "é"]), max_size=9).map("".join)
+
+
+@pytest.mark.medium
+@given(bodies=st.lists(st.lists(_MIXED, max_size=2), min_size=1, max_size=6), text=_MIXED, is_quoted=st.booleans())
+def test_the_index_scores_joined_words_as_a_scan_does(bodies, text, is_quoted) -> None:
+    text = f'"{text}"' if is_quoted else text
+    documents = {str(at): {"body": body} for at, body in enumerate([*bodies, [text], [text.replace(" ", "_")]])}
+    clause = SearchBox(text, SearchOptions()).clause(("body",))
+    fields = [Field("body", "text_en"), Field("body", unstemmed("text_en"))]
+    stored = [
+        (at.to_bytes(KEY_BYTES), values.pack(1, msgspec.json.encode(one))) for at, one in enumerate(documents.values())
+    ]
+    segment = segment_of(TextFormat(field_names(fields)), stored)
+    for attribute, analyzer, terms, _ in term_matches(clause.query, *clause.weights):
+        reader = PostingsReader(segment.content[Field(attribute, analyzer)], lambda _: None)
+        texts = [AnalyzedText(one["body"], analyzer) for one in documents.values()]
+        for term in terms:
+            counts = [[row, one.frequency(term)] for row, one in enumerate(texts) if one.frequency(term)]
+            assert reader.postings(term).tolist() == counts, term
+    query = "FOR d IN texts SEARCH MATCH_TEXT(d.body, @q) SORT BM25(d) DESC, d._key LIMIT 3 RETURN d._key"
+    assert search(query, store(documents, has_words=True), q=text) == search(query, store(documents), q=text)
 
 
 def within(word: str, edits: int) -> set[str]:
@@ -162,11 +235,14 @@ def test_prefixes_phrases_and_negations_combine(bodies, prefix, phrase) -> None:
 
 @pytest.mark.medium
 @given(bodies=_BODIES, words=st.lists(_WORDS, min_size=1, max_size=3), needs_all=st.booleans())
-def test_typos_and_the_prefix_follow_the_model(bodies, words, needs_all) -> None:
+def test_typos_respellings_and_the_prefix_follow_the_model(bodies, words, needs_all) -> None:
     def has(body, at):
         near, is_last = within(words[at], len(words[at]) >= 4), at == len(words) - 1
         starts = tuple(near if len(words[at]) >= 5 else words[at : at + 1]) if is_last else ()
-        return any(word in near or word.startswith(starts) for text in body for word in text)
+        runs = [words[first : first + size] for size in (2, 3) for first in range(max(0, at - size + 1), at + 1)]
+        near |= {joined for run in runs if len(joined := "".join(run)) >= 4}
+        is_split = len(words[at]) >= 4 and any(words[at] == a + b for text in body for a, b in pairwise(text))
+        return is_split or any(word in near or word.startswith(starts) for text in body for word in text)
 
     def holds(body):
         return (all if needs_all else any)(has(body, at) for at in range(len(words)))
@@ -207,6 +283,11 @@ def test_a_top_ten_reads_few_documents_and_a_total_none(condition) -> None:
         ("aa cat bb cc dd ee dog ff", "cat dog ", {"fragmentSize": 9, "fragments": 1}, ["aa <mark>cat</mark> bb"]),
         ("a long sentence", "sentence", {"fragmentSize": 2}, ["<mark>sentence</mark>"]),
         ("in New York", "nyc", SYNONYMS, ["in <mark>New York</mark>"]),
+        ("my_garden_plan.pdf", "my", {}, ["<mark>my</mark>_garden_plan.pdf"]),
+        ("io.FileNotFound", "NotFound", {}, ["io.File<mark>NotFound</mark>"]),
+        ("Wi-Fi, 500GB", "wifi 500 gb", {}, ["<mark>Wi-Fi</mark>, <mark>500GB</mark>"]),
+        ("学习C++，@bob", "c++ bob", {}, ["学习<mark>C++</mark>，@<mark>bob</mark>"]),
+        ("ﬁle_name", "name", {}, ["<mark>ﬁle_name</mark>"]),
         (None, "cat", {}, []),
     ],
 )
@@ -215,7 +296,7 @@ def test_highlights(value, text, options, fragments) -> None:
 
 
 @pytest.mark.medium
-@given(text=st.text(st.sampled_from("ab <>&'\"-.²½ß\u0301\u00ad\u200b\u3002猫™1\n")))
+@given(text=st.text(st.sampled_from("ab <>&'\"-.²½ß\u0301\u00ad\u200b\u3002猫™1\n_B+#，")))
 def test_a_highlight_keeps_any_text(text) -> None:
     words, _ = located_words(text)
     assert words == tokenize(text)
