@@ -53,7 +53,7 @@ def test_words_of_ascii_texts_are_those_of_unicode(text: str) -> None:
         ("io.FileNotFound", "io filenotfound .filenotfound file not found iofilenotfound"),
         ("__init__ plan_2.pdf", "init plan 2 plan2 pdf .pdf"),
         ("HTTPServer URLs", "httpserver http server urls"),
-        ("1.5TB 1.2.3 a1b2c3d4", "1.5tb 1.5 tb 1.2.3 a1b2c3d4"),
+        ("1.5TB 1.2.3 a1b2c3d4", "1.5tb 1.5 tb 1.2.3 1 2 3 a1b2c3d4"),
         ("C++17, C# --force a+b 1+1", "c c++ 17 c c# force --force a b 1 1"),
         ("ÉtéChaud_Straße", "etechaud ete chaud strasse etechaudstrasse"),
     ],

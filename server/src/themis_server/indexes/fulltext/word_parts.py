@@ -30,10 +30,11 @@ _NUMBERS_MAX: Final = 3
 
 _PIECES: Final = regex.compile(r"(?:[^\p{Pc}.:]|(?<=\d)\.(?=\d))+")
 _ATOM_BOUNDARIES: Final = regex.compile(
-    r"(?<=\p{Ll})(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})(?!\p{Lu}s(?!\p{Ll}))|(?<=\p{L})(?=\d)|(?<=\d)(?=\p{L})",
+    r"(?<=\p{Ll})(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})(?!\p{Lu}s(?!\p{Ll}))|(?<=\p{L})(?=\d)|(?<=\d)(?=\p{L})"
+    r"|\.(?=\d+\.)|(?<=\.\d+)\.",
     regex.V1,
 )
-"""HTTPServer has two atoms, and URLs one."""
+"""HTTPServer has two atoms, and URLs one; 2024.03.15 has three, and 3.14 one."""
 _NUMBERS: Final = regex.compile(r"\d[\d.,]*")
 
 
@@ -111,7 +112,7 @@ def _parts(word: str) -> tuple[tuple[Part, ...], int]:
         if after:
             parts.append(Part(text + after, position, len(atoms), start, end + len(after)))
         for at, atom in enumerate(atoms if len(atoms) > 1 else (), position):
-            parts.append(Part(atom, at, 1, start, start := start + len(atom)))
+            parts.append(Part(atom, at, 1, first := word.index(atom, start), start := first + len(atom)))
         position += len(atoms)
     if len(pieces) > 1:
         parts.append(Part("".join([piece.text for piece in pieces]), 0, position, pieces[0].start, end))

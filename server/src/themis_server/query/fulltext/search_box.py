@@ -21,7 +21,7 @@ from themis_server.storage import exact_json
 WORDS_MAX: Final = 1024
 CHARACTERS_MAX: Final = 65_536
 
-_CORRECTION: Final = 4.0
+_CORRECTION: Final = 6.0
 """A word that no document has is misspelled or incomplete, so its patterns together count about as much as a word."""
 _TIER: Final = 100.0
 """More than BM25 gives for a term of weight 1, with any `k` up to 3."""
@@ -94,7 +94,7 @@ class SearchBox:
         tier = _TIER * ceil(_CORRECTION * sum([one.boost for one in weights]) or 1)
         every_word = [] if is_all else [AllOf(each)]
         bonuses = [MatchBonus(query, tier) for query in every_word]
-        for at, criterion in enumerate(reversed(self._criteria(attributes, every_word))):
+        for at, criterion in enumerate(reversed(self._criteria(attributes, boosts, every_word))):
             bonuses.append(MatchBonus(criterion, tier * 2**at))
         return TextClause(AllOf(required), [*weights, *bonuses])
 
@@ -104,16 +104,24 @@ class SearchBox:
         joined = [AllOf([_any_of(one.forms, attributes) for one in group]) for group in groups if len(group) > 1]
         return AnyOf([*simple.of, *joined])
 
-    def _criteria(self, attributes: Sequence[str], every_word: Sequence[TextQuery]) -> list[TextQuery]:
+    def _criteria(
+        self, attributes: Sequence[str], boosts: Sequence[float], every_word: Sequence[TextQuery]
+    ) -> list[TextQuery]:
         """Return what orders the documents that have every word. Each outweighs all later ones."""
-        pairs: dict[bool, list[TextQuery]] = {False: [], True: []}
-        for pair in self._typed.pairs:
-            pairs[pair.is_spaced].append(_any_of([pair.phrase, *pair.joined], attributes))
-        is_tolerant = any(word.approximate for word in self._words)
-        exact = [_any_of(word.exact, attributes) for word in self._words] if is_tolerant else []
-        names = [_any_of([name], attributes) for name in self._typed.names]
-        criteria = [(pairs[False], every_word), (exact, ()), (names, every_word), (pairs[True], every_word)]
-        return [AllOf([*own, *given]) for own, given in criteria if own]
+        typed, words = self._typed, self._words
+        unspaced, spaced = (
+            [_any_of([pair.phrase, *pair.joined], attributes) for pair in typed.pairs if pair.is_spaced is is_spaced]
+            for is_spaced in (False, True)
+        )
+        last, completions = typed.unfinished or (None, [])
+        has_typos = any(len(word.approximate) > (word is last) for word in words)
+        correct = [_any_of([*word.exact, *completions * (word is last)], attributes) for word in words if has_typos]
+        names = [_any_of([name], attributes) for name in typed.names]
+        main = [name for name, boost in zip(attributes, boosts, strict=True) if boost == max(boosts)]
+        in_main = [_any_of(word.forms, main) for word in words if len(words) > 1 and len(main) < len(attributes)]
+        whole = [_any_of(forms, attributes) for forms in (*zip(typed.numbers), *([last.exact] if last else []))]
+        criteria = (unspaced, correct, names, in_main, spaced, whole)
+        return [AllOf([*one, *(() if one is correct or one is in_main else every_word)]) for one in criteria if one]
 
     def _weights(self, boosts: Sequence[tuple[str, float]]) -> list[TermWeight]:
         totals: dict[Form, float] = {}

@@ -25,13 +25,13 @@ _RESPELLED_LENGTHS: Final = range(4, PATTERN_LENGTH_MAX + 1)
 # The weights beside that of a word's stem. A spelling also matches the wider patterns, and gets their sum.
 _SYNONYM: Final = 0.75
 _RESPELLED: Final = 0.75
-_SPELLING: Final = 0.2
+_SPELLING: Final = 0.5
 _NAME: Final = 1.0
 _PREFIX: Final = 0.25
 _TYPOS: Final = (0.25, 0.1)
 _FUZZY_PREFIX: Final = 0.1
-_SPACED_PAIR: Final = 0.15
-_UNSPACED_PAIR: Final = 1.0
+_SPACED_PAIR: Final = 0.4
+_UNSPACED_PAIR: Final = 2.0
 
 Form: TypeAlias = tuple[str, Term]
 """An analyzer, and a term in its field."""
@@ -81,6 +81,10 @@ class TypedWords:
         self.pairs: list[Pair] = []
         self.names: dict[Form, float] = {}
         """What a document has if it writes the joined words and the symbols as they were typed."""
+        self.unfinished: tuple[Word, list[Form]] | None = None
+        """The last word if it may be incomplete, and its completions."""
+        self.numbers: list[Form] = []
+        """The typed numbers as whole words."""
         self.typo_words = 0
         """How many words are long enough for a typo."""
 
@@ -123,6 +127,9 @@ class TypedWords:
             for one in group:
                 one.exact = synonyms.get(at, {}) | one.exact
             self.groups.append(group)
+            self.numbers += [(self._stems, stems[at])] * word.isdigit()
+            if is_prefix and (completions := list(filter(_is_completion, group[-1].approximate))):
+                self.unfinished = group[-1], completions
         for run in runs:
             self._join(run)
             self.pairs += [self._pair(first, second) for first, second in pairwise(run)]
@@ -215,6 +222,10 @@ def _share(neighbors: Sequence[_Neighbor], whole: Word) -> None:
         one.word.approximate = whole.approximate | one.word.approximate
     for one in neighbors[1:]:
         one.joined.extend(whole.forms)
+
+
+def _is_completion(form: Form) -> bool:
+    return isinstance(form[1], TermPattern) and not form[1].edits
 
 
 def _plain(word: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import html
 import re
-from itertools import pairwise
+from itertools import pairwise, product
 from random import Random
 
 import msgspec
@@ -139,6 +139,9 @@ def test_a_search_needs_paths_and_takes_its_analyzer() -> None:
         ("smart phone", ["Smartphones", "Phone"], []),
         ("500 gb", ["A fast disk of 500GB", "500 disks of 8 GB"], []),
         ("500gb", ["500GB", "500 GB"], ["8 GB, 500 pieces"]),
+        ("content disp", ["Read the content disposition", "disp, content"], []),
+        ("gt-9", ["A long hinge for doors, GT-9", "GT 9S"], []),
+        ("2024-03", ["scan_2024.03.15", "03 2024"], []),
         ("xr20", ["XR-200"], ["XR-300"]),
         ("c++", ["Learning C++ at home in a month", "Vitamin C"], ["Cat"]),
         (".net", ["Web pages with ASP.NET and a database", "Net"], []),
@@ -177,6 +180,14 @@ def test_the_index_scores_joined_words_as_a_scan_does(bodies, text, is_quoted) -
             assert reader.postings(term).tolist() == counts, term
     query = "FOR d IN texts SEARCH MATCH_TEXT(d.body, @q) SORT BM25(d) DESC, d._key LIMIT 3 RETURN d._key"
     assert search(query, store(documents, has_words=True), q=text) == search(query, store(documents), q=text)
+
+
+def test_all_words_in_the_heaviest_field_come_first() -> None:
+    documents = {"title": {"title": "Light shoes for running on long roads"}, "body": {"body": "Running shoes"}}
+    for has_words, (weights, first) in product((False, True), (([1.1, 1], "title"), ([1, 1], "body"))):
+        assert (
+            search(RANKED, store(documents, has_words=has_words), q="running shoes", o={"weights": weights})[0] == first
+        )
 
 
 def within(word: str, edits: int) -> set[str]:
