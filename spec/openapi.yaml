@@ -7468,7 +7468,7 @@ components:
           maxItems: 16384
           items: {type: number, description: One of its numbers.}
         vector_field: {type: string, minLength: 1, maxLength: 1024, description: 'The path that has the vectors. Default: `embedding`.'}
-        vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: "The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."}
+        vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: "The weight of the similarity in the combined score, where the text's is 1. Default: 2."}
         metric: {description: 'The similarity metric. Default: cosine.', $ref: '#/components/schemas/VectorMetric'}
         candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the best documents are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
         limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}

@@ -379,8 +379,8 @@ export interface SearchOptions extends CallOptions, NamespaceOption {
   readonly vectorField?: string;
 
   /**
-   * The weight of the ranking by similarity in rank fusion, where the text's is
-   * 1. Default: 1.
+   * The weight of the similarity in the combined score, where the text's is 1.
+   * Default: 2.
    */
   readonly vectorWeight?: number;
 

@@ -1005,8 +1005,8 @@ export interface SearchRequest {
   readonly vector_field?: string;
 
   /**
-   * The weight of the ranking by similarity in rank fusion, where the text's is
-   * 1. Default: 1.
+   * The weight of the similarity in the combined score, where the text's is 1.
+   * Default: 2.
    */
   readonly vector_weight?: number;
 

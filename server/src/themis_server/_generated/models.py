@@ -808,7 +808,7 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The path that has the vectors. Default: `embedding`."""
 
     vector_weight: Annotated[float, msgspec.Meta(le=1000000, gt=0)] | msgspec.UnsetType = msgspec.UNSET
-    """The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."""
+    """The weight of the similarity in the combined score, where the text's is 1. Default: 2."""
 
     metric: VectorMetric | msgspec.UnsetType = msgspec.UNSET
     """The similarity metric. Default: cosine."""

@@ -20,6 +20,7 @@ from typing import Any, Final, TypeVar
 
 import msgspec
 
+from themis_server import __version__
 from themis_server.clock import Clock
 from themis_server.coordinator.cluster_queries import Handler
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, WorkerWaiter
@@ -32,6 +33,7 @@ from themis_server.gateway.request.collection_usage import CollectionUsage, trac
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.metadata.topology import releases
 from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
 from themis_server.shard.consistency.read_guard import Level
@@ -90,9 +92,14 @@ class QueryForwarder:
         self._calls = calls
         self._leader_watch = LeaderWatch(gateway.routing, clock)
 
-    async def run(self, request: QueryRequest, await_worker: WorkerWaiter | None = None) -> FirstResponse:
-        """Like `QueryManager.run`. The cursor in the response may be that of another node."""
-        if request.namespace not in self._slots:
+    async def run(
+        self, request: QueryRequest, await_worker: WorkerWaiter | None = None, *, needs_this_release: bool = False
+    ) -> FirstResponse:
+        """Like `QueryManager.run`. The cursor in the response may be that of another node.
+
+        With `needs_this_release`, it runs here while some node is older, and might lack one of its functions.
+        """
+        if request.namespace not in self._slots or (needs_this_release and self._has_older_nodes()):
             return await self._manager.run(request, await_worker)
         slot = self._gateway.slot_for(request.principal, request.namespace)
         place = None if slot is None else self._routing.placement(self._gateway.placement.shard_of(slot))
@@ -101,6 +108,9 @@ class QueryForwarder:
             if (response := await (work if await_worker is None else await_worker(work))) is not None:
                 return response
         return await self._manager.run(request, await_worker)
+
+    def _has_older_nodes(self) -> bool:
+        return not all(releases.at_least(node.version, __version__) for node in self._routing.topology.current.nodes)
 
     def _better_nodes(self, request: QueryRequest, place: Placement) -> list[str]:
         """Return the nodes to try before this one: the leader, except for a weak read; then the nearest replicas."""

@@ -29,7 +29,6 @@ class Feature(Enum):
     ROUNDED_INDEXES = "indexes on digits of ROUND, on weeks or on quarters", "0.8"
     EXACT_INDEXES = "indexes with exact decimals and times", "0.8"
     ATOMIC_READS = "strong reads of whole transactions", "0.8"
-    GROUPED_SEARCHES = "group_by in a search", "0.8"
     VECTOR_CHECKS = "checks of the existing documents of a vector index", "0.8"
     LARGE_TRANSACTIONS = "a statement that writes more than 10,000 documents or 8 MiB without in_batches", "0.8"
 

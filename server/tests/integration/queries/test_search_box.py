@@ -105,8 +105,14 @@ def test_a_vector_ranks_alone_or_is_fused(shop: Asking, products: list[Any]) -> 
     assert alone["hits"][0]["score"] == pytest.approx(nearness[nearest[0]])
 
     scores = Counter[str]()
-    for ranking, weight in ((keys(search(shop, "wired guitar", filter=RECENT, limit=50)), 1), (nearest, 2.5)):
-        scores.update({key: weight / (60 + rank) for rank, key in enumerate(ranking, 1)})
+    by_text = {
+        hit["document"]["_key"]: hit["score"] for hit in search(shop, "wired guitar", filter=RECENT, limit=50)["hits"]
+    }
+    for ranking, weight in ((by_text, 1 / 3.5), ({key: nearness[key] for key in nearest}, 2.5 / 3.5)):
+        best, *_, worst = ranking.values()
+        following = worst - (best - worst) / (len(ranking) - 1)
+        total = sum(score - following for score in ranking.values())
+        scores.update({key: weight * (score - following) / total for key, score in ranking.items()})
     fused = search(shop, "wired guitar", vector_weight=2.5, limit=20, **asked)
     assert [(hit["document"]["_key"], pytest.approx(hit["score"])) for hit in fused["hits"]] == scores.most_common(20)
     assert fused["total"] == 50

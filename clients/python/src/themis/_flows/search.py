@@ -46,7 +46,7 @@ class SearchSettings(ReadSettings, total=False):
         highlight: Whether hits have `highlights`.
         vector: A vector to rank by similarity as well; with a blank query, by that alone.
         vector_field: The path of the stored vectors. Default: `embedding`.
-        vector_weight: The weight of that ranking, where the text's is 1. Default: 1.
+        vector_weight: The weight of the similarity, where the text's is 1. Default: 2.
         metric: The similarity metric. Default: `cosine`.
         candidates: With `vector`, how many documents of each ranking are matches. Default: 50, or `limit` if more.
         limit: The size of the page. Default: 10.

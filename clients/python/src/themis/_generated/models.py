@@ -799,7 +799,7 @@ class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The path that has the vectors. Default: `embedding`."""
 
     vector_weight: float | None = None
-    """The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1."""
+    """The weight of the similarity in the combined score, where the text's is 1. Default: 2."""
 
     metric: VectorMetric | None = None
     """The similarity metric. Default: cosine."""

@@ -21,6 +21,7 @@ from themis_server.coordinator.documents.keyset import parse_sort
 from themis_server.coordinator.search.request import (
     CANDIDATES,
     FIELDS_MAX,
+    VECTOR_WEIGHT,
     Search,
     TextField,
     VectorRanking,
@@ -130,7 +131,7 @@ def _vector(body: models.SearchRequest, limit: int) -> VectorRanking | None:
         raise _invalid(f"{problem}: give a number in that range", "min_similarity")
     path = _single_path(body.vector_field or _VECTOR_FIELD, "vector_field")
     candidates = body.candidates or max(limit, CANDIDATES)
-    return VectorRanking(body.vector, path, metric, body.vector_weight or 1, candidates, least)
+    return VectorRanking(body.vector, path, metric, body.vector_weight or VECTOR_WEIGHT, candidates, least)
 
 
 def _single_path(text: str, member: str) -> AttributePath:

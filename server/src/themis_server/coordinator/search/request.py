@@ -17,6 +17,8 @@ Metric = Literal["cosine", "dot", "l2"]
 FIELDS_MAX: Final = 16
 CANDIDATES: Final = 50
 """The fewest documents taken from each ranking by default: the best combined result may be at the top of neither."""
+VECTOR_WEIGHT: Final = 2
+"""The default, chosen on the first collection of `benchmarks/models/relevance.py`."""
 
 _STEPS_MAX: Final = 16
 _PART: Final = re.compile(r"([^\[\]]+)((?:\[(?:\*|[0-9]{1,9})\])*)")

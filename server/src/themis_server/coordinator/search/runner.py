@@ -17,7 +17,6 @@ from themis_server.coordinator.search.defaults import with_defaults
 from themis_server.coordinator.search.request import Search
 from themis_server.coordinator.search.statement import SAMPLE_SIZE, compile_field_check, compile_search
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.query.errors import Number
 from themis_server.security.rights import Principal
@@ -62,12 +61,10 @@ class SearchRunner:
     ) -> FirstResponse:
         """Run a search; `request_of` adds the caller's consistency and the node's limits to its statement."""
         handle = await self._gateway.resolve(search.selection.collection, Action.READ, principal=principal)
-        if search.group_by:  # an older node that the statement is forwarded to lacks UNIQUE_BY
-            self._gateway.require(Feature.GROUPED_SEARCHES)
         search = with_defaults(search, handle.collection)
         statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)
-        first = await self._forwarder.run(request, waiter)
+        first = await self._forwarder.run(request, waiter, needs_this_release=True)
         result = _decode_result(first.body)
         (row,), extra = result.results, result.extra
         warnings = [one for one in extra.warnings if not _is_about_missing_vector(one)]

@@ -129,7 +129,8 @@ class _Compiler:
         ]
         weights = f"[1, {self._bind('vector_weight', vector.weight)}]"
         return (
-            f"FOR fused IN RANK_FUSION([by_text[*].document._key, by_vector[*].document._key], {weights})\n"
+            "FOR fused IN SCORE_FUSION([by_text[*].document._key, by_vector[*].document._key],\n"
+            f"    [by_text[*].score, by_vector[*].score], {weights})\n"
             "  LET d = documents[fused.value]"
         )
 

@@ -25,11 +25,19 @@ from themis_server.query.fulltext.scores import cached_tokenizer, relevance
 from themis_server.query.fulltext.search_box import search_box
 from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
+from themis_server.query.functions.types import is_number
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import key_of
 from themis_server.query.values.casts import to_bool, to_number
 from themis_server.query.values.numbers import finite
-from themis_server.query.values.relevance import FACTOR_MAX, RRF_K, RelevanceFormula, reciprocal_rank_fusion
+from themis_server.query.values.relevance import (
+    FACTOR_MAX,
+    RRF_K,
+    RelevanceFormula,
+    fusion,
+    reciprocal_rank_fusion,
+    score_shares,
+)
 
 _CACHED_TEXTS: Final = 8
 
@@ -204,17 +212,48 @@ def rank_fusion(run: Run, rankings: Any, weights: Any = None, k: Any = RRF_K) ->
 
     A value's score is the sum of weight / (k + rank) over the rankings that have it.
     """
-    if rankings.__class__ is not list or any(ranking.__class__ is not list for ranking in rankings):
-        return warn_invalid(run, "RANK_FUSION", "the rankings must be an array of arrays")
-    if weights is None:
-        weights = [1] * len(rankings)
-    if weights.__class__ is not list or len(weights) != len(rankings) or not all(map(_is_factor, weights)):
-        problem = f"the weights must be an array of {len(rankings)} numbers from 0 to 1e100, one for each ranking"
+    if problem := _fusion_problem(rankings, weights):
         return warn_invalid(run, "RANK_FUSION", problem)
     if not _is_factor(k):
         return warn_invalid(run, "RANK_FUSION", "k must be a number from 0 to 1e100")
-    fused = reciprocal_rank_fusion(rankings, key_of, weights, k)
+    fused = reciprocal_rank_fusion(rankings, key_of, weights or [1] * len(rankings), k)
     return [{"value": value, "score": finite(run, score, "RANK_FUSION")} for value, score in fused]
+
+
+@function(
+    "SCORE_FUSION",
+    examples={
+        'SCORE_FUSION([["a"], ["b", "a"]], [[7], [0.5, 0.5]])': (
+            '[{"value": "a", "score": 0.75}, {"value": "b", "score": 0.25}]'
+        ),
+        'SCORE_FUSION([["a", "b"], ["b", "a"]], [[9, 1], [0.8, 0.7]], [1, 2])[*].value': '["b", "a"]',
+    },
+)
+def score_fusion(run: Run, rankings: Any, scores: Any, weights: Any = None) -> Any:
+    """Merge rankings by their scores, where higher is better, into objects with `value` and `score`, best first.
+
+    Each ranking divides 1 among its values, by how far their scores exceed the one that would follow its lowest. A
+    value's score is the weighted mean of its shares.
+    """
+    if problem := _fusion_problem(rankings, weights):
+        return warn_invalid(run, "SCORE_FUSION", problem)
+    sizes = [len(some) if some.__class__ is list else None for some in scores] if scores.__class__ is list else None
+    if sizes != list(map(len, rankings)) or not all(is_number(run, one) for some in scores for one in some):
+        return warn_invalid(run, "SCORE_FUSION", "the scores must be arrays like the rankings, with a number for each")
+    weights = weights or [1] * len(rankings)
+    total, shares = sum(weights) or 1, [score_shares(list(map(float, some))) for some in scores]
+    fused = fusion(rankings, key_of, [weight / total for weight in weights], shares)
+    return [{"value": value, "score": finite(run, score, "SCORE_FUSION")} for value, score in fused]
+
+
+def _fusion_problem(rankings: Any, weights: Any) -> str | None:
+    if rankings.__class__ is not list or any(ranking.__class__ is not list for ranking in rankings):
+        return "the rankings must be an array of arrays"
+    if weights is None or (
+        weights.__class__ is list and len(weights) == len(rankings) and all(map(_is_factor, weights))
+    ):
+        return None
+    return f"the weights must be an array of {len(rankings)} numbers from 0 to 1e100, one for each ranking"
 
 
 def _is_factor(value: Any) -> bool:

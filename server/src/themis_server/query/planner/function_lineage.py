@@ -53,7 +53,7 @@ def result_lineage(name: str, arguments: Sequence[Node], inputs: Sequence[Lineag
             return nested(union([select(array), *added]))
         case "FLATTEN", [array, *depth]:
             return nested(flattened(select(array), None if depth else 1))
-        case "RANK_FUSION", [rankings, *_]:
+        case "RANK_FUSION" | "SCORE_FUSION", [rankings, *_]:
             return nested(nested(select(select(rankings)), "value") | nested(computed(inputs), "score"))
         case "VALUES", [of, *_]:
             return nested(any_member(of))

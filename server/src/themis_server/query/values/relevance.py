@@ -56,13 +56,36 @@ def reciprocal_rank_fusion(
     rankings: Sequence[Sequence[T]], key: Callable[[T], Hashable], weights: Sequence[float], k: float = RRF_K
 ) -> list[tuple[T, float]]:
     """Return each distinct item with its score, best first. Of equal items in a ranking, the first counts."""
+    shares = [[1 / (k + rank) for rank in range(1, len(ranking) + 1)] for ranking in rankings]
+    return fusion(rankings, key, weights, shares)
+
+
+def score_shares(scores: Sequence[float]) -> list[float]:
+    """Return how far each score exceeds the one that would come next, as a share of the sum for all.
+
+    So a score that stands out takes nearly all, and equal ones divide it. This is the sum normalization of Montague
+    and Aslam (2001); unlike min-max, it lets the only match of a part number beat a ranking of vague neighbors.
+    """
+    least, spread = min(scores, default=0), max(scores, default=0) - min(scores, default=0)
+    excesses = [(score - least) / spread * (len(scores) - 1) + 1 if spread else 1 for score in scores]
+    total = sum(excesses)
+    return [excess / total for excess in excesses]
+
+
+def fusion(
+    rankings: Sequence[Sequence[T]],
+    key: Callable[[T], Hashable],
+    weights: Sequence[float],
+    shares: Sequence[Sequence[float]],
+) -> list[tuple[T, float]]:
+    """Return each distinct item with the weighted sum of its shares, best first. In a ranking, its first counts."""
     items: dict[Hashable, T] = {}
     scores: dict[Hashable, float] = {}
-    for ranking, weight in zip(rankings, weights, strict=True):
-        ranks: dict[Hashable, int] = {}
-        for rank, item in enumerate(ranking, 1):
+    for ranking, weight, own in zip(rankings, weights, shares, strict=True):
+        firsts: dict[Hashable, float] = {}
+        for item, share in zip(ranking, own, strict=True):
             items.setdefault(identity := key(item), item)
-            ranks.setdefault(identity, rank)
-        for identity, rank in ranks.items():
-            scores[identity] = scores.get(identity, 0.0) + weight / (k + rank)
+            firsts.setdefault(identity, share)
+        for identity, share in firsts.items():
+            scores[identity] = scores.get(identity, 0.0) + weight * share
     return sorted([(item, scores[identity]) for identity, item in items.items()], key=lambda pair: -pair[1])

@@ -223,6 +223,19 @@ def test_the_full_count_of_a_ranking_reads_only_its_page(store: MemoryStore) -> 
     assert (rows, run.stats.full_count, run.stats.documents_read) == (page, 276, alone.stats.documents_read)
 
 
+def test_a_score_that_stands_out_wins_the_fusion(store: MemoryStore) -> None:
+    near, similarities = "1..50", "(1..50)[* RETURN 0.9 - CURRENT / 1000]"
+    for ranking, scores in ((["part"], [3]), (["part", "other", "third"], [9000, 4, 3])):
+        text = f"RETURN SCORE_FUSION([{ranking}, {near}], [{scores}, {similarities}], [1, 2])"
+        (fused,), _ = execute(text, store)
+        assert [one["value"] for one in fused if one["value"] not in ranking[1:]] == ["part", *range(1, 51)]
+        assert sum(one["score"] for one in fused) == pytest.approx(1)
+    assert execute("RETURN SCORE_FUSION([[], []], [[], []], [0, 0])", store)[0] == [[]]
+    for arguments in ("[1], [1]", "[[1]], [[]]", "[[1]], [['1']]", "[[1]], 1", "[[1]], [[1]], [-1]"):
+        rows, run = execute(f"RETURN SCORE_FUSION({arguments})", store)
+        assert (rows, len(run.warnings)) == ([None], 1)
+
+
 def test_rankings_are_fused_by_their_weights(store: MemoryStore) -> None:
     (fused,), _ = execute("RETURN RANK_FUSION([['a', {b: 1}, 'a'], [{b: 1.0}, true], [1]], [1, 2, 0], 1)", store)
     expected = [({"b": 1}, 1 / 3 + 2 / 2), (True, 2 / 3), ("a", 1 / 2), (1, 0)]

@@ -2768,7 +2768,7 @@ class AsyncOperationMethods(AsyncAdminMethods):
             highlight: Whether each hit has the fragments of its fields that match. Default: false.
             vector: A vector to rank by similarity as well. With a blank query, it alone ranks.
             vector_field: The path that has the vectors. Default: `embedding`.
-            vector_weight: The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
+            vector_weight: The weight of the similarity in the combined score, where the text's is 1. Default: 2.
             metric: The similarity metric. Default: cosine.
             candidates: With `vector`, how many of the best documents are matches. All pages of a search need the same
                 value. Default: 50, or `limit` if that is more.

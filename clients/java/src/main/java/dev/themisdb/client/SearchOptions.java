@@ -220,7 +220,7 @@ public final class SearchOptions {
   }
 
   /**
-   * The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
+   * The weight of the similarity in the combined score, where the text's is 1. Default: 2.
    *
    * @return the value, or null if unset
    */
@@ -536,7 +536,7 @@ public final class SearchOptions {
     }
 
     /**
-     * The weight of the ranking by similarity in rank fusion, where the text's is 1. Default: 1.
+     * The weight of the similarity in the combined score, where the text's is 1. Default: 2.
      *
      * @param vectorWeight the value
      * @return this builder

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param vector a vector to rank by similarity as well. With a blank query, it alone ranks; null if
  *     absent
  * @param vectorField the path that has the vectors. Default: {@code embedding}; null if absent
- * @param vectorWeight the weight of the ranking by similarity in rank fusion, where the text's is
- *     1. Default: 1; null if absent
+ * @param vectorWeight the weight of the similarity in the combined score, where the text's is 1.
+ *     Default: 2; null if absent
  * @param metric the similarity metric. Default: cosine; null if absent
  * @param candidates with {@code vector}, how many of the best documents are matches. All pages of a
  *     search need the same value. Default: 50, or {@code limit} if that is more; null if absent
@@ -121,8 +121,8 @@ public record SearchRequest(
    * @param vector a vector to rank by similarity as well. With a blank query, it alone ranks; null
    *     if absent
    * @param vectorField the path that has the vectors. Default: {@code embedding}; null if absent
-   * @param vectorWeight the weight of the ranking by similarity in rank fusion, where the text's is
-   *     1. Default: 1; null if absent
+   * @param vectorWeight the weight of the similarity in the combined score, where the text's is 1.
+   *     Default: 2; null if absent
    * @param metric the similarity metric. Default: cosine; null if absent
    * @param candidates with {@code vector}, how many of the best documents are matches. All pages of
    *     a search need the same value. Default: 50, or {@code limit} if that is more; null if absent
