@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
-from benchmarks.models import graphs, memory, relevance, search, series, tasks, vectors
+from benchmarks.models import first_hits, graphs, memory, relevance, search, series, tasks, vectors
 from benchmarks.scenarios import (
     access,
     application,
@@ -52,6 +52,7 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
     "models-graphs": graphs.run,
     "models-series": series.run,
     "models-relevance": relevance.run,
+    "models-first-hits": first_hits.run,
     "models-memory": memory.run,
 }
 """The main workloads, most important first."""
@@ -80,7 +81,8 @@ SCENARIOS: Final[dict[str, Scenario]] = {
 FIXED_ROUNDS: Final = {
     "scale-out": scale_out.ROUNDS,
     **dict.fromkeys(("models-search", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS),
-    **dict.fromkeys(("large", "models-relevance", "models-memory", "availability", "capacity"), 1),
+    **dict.fromkeys(("large", "models-memory", "availability", "capacity"), 1),
+    **dict.fromkeys(("models-relevance", "models-first-hits"), 1),
     **dict.fromkeys(("cluster-overload", "cluster-rebalance", "move-impact"), 1),
 }
 """The scenarios whose number of rounds does not follow the effort."""

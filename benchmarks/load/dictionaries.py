@@ -36,7 +36,7 @@ class Synset(NamedTuple):
 def synsets(parts: tuple[str, ...] = ("noun", "verb", "adj", "adv")) -> Iterator[Synset]:
     """Yield the entries of some parts of speech, 117,659 in all; raises `PeerMissingError`."""
     for part in parts:
-        for line in _installed(_WORDNET / f"data.{part}", "wordnet-base").read_text(encoding="latin-1").splitlines():
+        for line in installed(_WORDNET / f"data.{part}", "wordnet-base").read_text(encoding="latin-1").splitlines():
             if not line.startswith(" "):  # the license
                 head, _, gloss = line.partition(" | ")
                 _, category, _, count, *rest = head.split()
@@ -47,7 +47,7 @@ def synsets(parts: tuple[str, ...] = ("noun", "verb", "adj", "adv")) -> Iterator
 
 def websters_nouns() -> dict[str, str]:
     """Return the first sentence about each noun that has a single sense; raises `PeerMissingError`."""
-    text = gzip.decompress(_installed(_GCIDE, "dict-gcide").read_bytes()).decode("latin-1")
+    text = gzip.decompress(installed(_GCIDE, "dict-gcide").read_bytes()).decode("latin-1")
     return {noun.lower(): _words(re.split(r"\.\s", sense)[0]) for noun, sense in _ONE_SENSE.findall(text)}
 
 
@@ -55,7 +55,8 @@ def _words(text: str) -> str:
     return " ".join(re.findall(r"[a-z0-9]+", text.lower()))
 
 
-def _installed(file: Path, package: str) -> Path:
+def installed(file: Path, package: str) -> Path:
+    """Return a file of a Debian package; raises `PeerMissingError` if it is not there."""
     if not file.exists():
         raise PeerMissingError(f"{file} is not installed; on Debian: apt-get install -y {package}")
     return file

@@ -1,12 +1,16 @@
-"""The relevance of `collection.search` with its default options, as a reverse dictionary.
+"""The relevance of `collection.search` by words, by vectors and by both, on two collections.
 
-A query is the definition of a noun in Webster's dictionary of 1913. The documents are entries of WordNet, and the
-relevant one is the entry for that noun. Other people wrote it decades later, so its words often differ.
+The first has chosen the defaults: the summary of a docstring is the query for its function in Python's library.
+
+The second is held out, and is a reverse dictionary. A query is the definition of a noun in Webster's dictionary of
+1913. The documents are entries of WordNet, and the relevant one is the entry for that noun. Other people wrote it
+decades later, so its words often differ.
 """
 
 from __future__ import annotations
 
 import math
+import re
 import statistics
 from collections import Counter
 from collections.abc import Callable, Sequence
@@ -16,12 +20,14 @@ from typing import Any, Final, NamedTuple
 
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Grid, Threshold
-from benchmarks.load import dictionaries
+from benchmarks.load import dictionaries, python_functions
 from benchmarks.models import tasks
 from benchmarks.peers import minilm, tantivy
 
 _WORDS: Final = range(6, 41)
 _HYBRID: Final = "hybrid"
+_CODE_CHARACTERS: Final = 300
+_WEIGHTS: Final = (1, 3)
 
 
 class JudgedQuery(NamedTuple):
@@ -37,6 +43,47 @@ Ranker = Callable[[str, list[float]], Sequence[int]]
 
 def run(bench: Bench) -> list[Figure]:
     """Rank by words, by vectors and by both."""
+    return [*_held_out(bench), _tuning(bench)]
+
+
+def _tuning(bench: Bench) -> Figure:
+    functions = [one for one in python_functions.functions() if one.summary]
+    Random(1).shuffle(functions)
+    summaries = Counter(one.summary for one in functions)
+    functions = [one for one in functions if summaries[one.summary] == 1][: bench.stored // 80]
+    rows = [{"n": n, "title": one.name, "body": one.code[:_CODE_CHARACTERS]} for n, one in enumerate(functions)]
+    queries = [re.sub(r'"|(?<!\S)-', " ", one.summary) for one in functions[: bench.stored // 400]]
+    bench.say(f"embedding {len(rows):,} functions and {len(queries)} summaries")
+    texts = [*queries, *[f"{row['title']}: {row['body']}" for row in rows]]
+    vectors = minilm.embed(bench.programs, texts).astype(float).round(6).tolist()
+    with tasks.node(bench) as node:
+        stored = node.db.collection("functions")
+        stored.put_many({f"f{n}": {**row, "embedding": vectors[len(queries) + n]} for n, row in enumerate(rows)})
+
+        def score(*, has_text: bool = True, has_vector: bool = True, weight: float | None = None) -> float:
+            options: dict[str, Any] = {"fields": ["title", "body"], "vector_weight": weight}
+            pages = (
+                stored.search(text * has_text, vector=vector if has_vector else None, **options)
+                for text, vector in zip(queries, vectors, strict=False)
+            )
+            return statistics.mean(ndcg([hit.document["n"] for hit in one.hits], n) for n, one in enumerate(pages))
+
+        found = {"text": score(has_vector=False), "vector": score(has_text=False), _HYBRID: score()}
+        found |= {f"{_HYBRID}, `vector_weight` {weight}": score(weight=weight) for weight in _WEIGHTS}
+    grid = Grid(("search", "nDCG@10"), tuple((name, f"{value:.3f}") for name, value in found.items()))
+    note = f"{len(queries)} summaries of docstrings as queries for {len(rows):,} functions of Python's library"
+    gain = found[_HYBRID] / max(found["text"], found["vector"])
+    return Figure(
+        "nDCG@10 of hybrid search, relative to its better part, where it was tuned",
+        gain,
+        "×",
+        Threshold(1),
+        note=note,
+        grid=grid,
+    )
+
+
+def _held_out(bench: Bench) -> list[Figure]:
     rows, queries = collection(bench.stored // 20, bench.stored // 400)
     bench.say(f"embedding {len(rows):,} entries and {len(queries)} queries")
     texts = [f"{row['title']}: {row['body']}" for row in rows]
