@@ -840,6 +840,7 @@ errors:
     example:
       detail: 'users/alice already exists'
       error_num: 1210
+      key: alice
   - code: change_feed_unavailable
     status: 409
     title: Change feed unavailable

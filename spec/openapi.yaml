@@ -10993,7 +10993,7 @@ components:
           type: array
           description: With schema_violation, all violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
-        key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives."}
+        key: {type: string, description: "With schema_violation, if only the key is wrong: the key that the document's primary key gives. With query_conflict and error_num 1210, the key that is taken."}
         urn: {type: string, description: 'For a transaction, the entity whose operation failed.'}
         constraint: {type: string, description: 'With foreign_key_violation, the name of the foreign key or of the graph.'}
         child: {type: string, description: 'With foreign_key_violation, the `_id` of the referring document.'}

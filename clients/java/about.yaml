@@ -37,7 +37,7 @@ concurrency: |
   ```java
   AsyncDatabase db = Themis.connectAsync("http://127.0.0.1:8080");
   db.collection("users").put("alice", Map.of("name", "Alice"))
-      .thenCompose(written -> db.query("FOR u IN users RETURN u.name", Map.of()))
+      .thenCompose(written -> db.query("FOR u IN users RETURN u.name"))
       .thenAccept(System.out::println);
   ```
 by_urn: ...ByUrn

@@ -17,6 +17,7 @@ import {
   NamespaceNotFoundError,
   NOT_MODIFIED,
   PreconditionFailedError,
+  QueryConflictError,
   ThemisClient,
   TooLargeError,
   TransportError,
@@ -228,7 +229,11 @@ live("queries", async ({ client, namespace }) => {
   assert.match((await client.explain("FOR p IN people RETURN p")).text, /^FOR p IN people/);
   const error = await client.query("FOR p IN people\nRETRUN p").catch((caught) => caught);
   assert.deepEqual([error.name, error.code, error.line, error.column], ["QueryError", "query_syntax", 2, 1]);
-  await assert.rejects(client.query("INSERT {_key: 'p0'} INTO people"), { name: "QueryConflictError" });
+  await assert.rejects(client.query("INSERT {_key: 'p0'} INTO people"), (error) => {
+    assert.ok(error instanceof DuplicateKeyError && error instanceof QueryConflictError);
+    assert.deepEqual([error.name, error.key, error.errorNum], ["DuplicateKeyError", "p0", 1210]);
+    return true;
+  });
 });
 
 live("an idempotency key applies a write once", async ({ client }) => {

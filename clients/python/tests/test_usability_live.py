@@ -73,8 +73,12 @@ def test_a_duplicate_key_is_named_on_every_route(db: Any) -> None:
     db.put("document", "users", "alice", {})
     with pytest.raises(PreconditionFailed, match="users/alice already exists"):
         db.put("document", "users", "alice", {}, if_none_match="*")
-    with pytest.raises(QueryConflict, match="users/alice already exists"):
-        db.query("INSERT {_key: 'alice'} INTO users")
+    insert = "INSERT {_key: 'alice'} INTO users"
+    for run in (db.query, db.run_script, lambda text: db.query(f"FOR n IN 1..3 {text}")):
+        with pytest.raises(DuplicateKey, match="users/alice already exists") as taken:
+            run(insert)
+        assert taken.value.key == "alice"
+        assert isinstance(taken.value, QueryConflict)
     (failure,) = db.batch_put("document", "users", [("alice", {}, 0)]).failed
     assert "users/alice already exists" in str(failure.error)
 

@@ -74,7 +74,7 @@ def encode(value: Any) -> Any:
 
 def canonical_name(error: BaseException) -> str:
     """Return the language-independent name of an error's type."""
-    return type(error).__name__.removesuffix("Error").removesuffix("Exception")
+    return type(error).__name__.removeprefix("_").removesuffix("Error").removesuffix("Exception")
 
 
 def item(found: Any) -> JSON:

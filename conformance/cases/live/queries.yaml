@@ -121,7 +121,7 @@ cases:
   about: A query that fails after 10,000 documents has written nothing. With in_batches, it says what it has written.
   steps:
   - query: "FOR i IN 1..10002 INSERT {_key: i < 10002 ? TO_STRING(i) : 'bob'} INTO people"
-    error: {type: QueryConflict, code: query_conflict, error_num: 1210}
+    error: {type: DuplicateKey, code: query_conflict}
   - {query: RETURN LENGTH(people), rows: [3]}
   - query: "UPDATE 'bob' WITH {} IN people RETURN LENGTH(MD5(NEW._rev))"
     error: {type: Query, code: query_unsupported}

@@ -34,7 +34,7 @@ cases:
   about: The error has a dedicated type, so that programs can handle it.
   documents: {people: {alice: {}}}
   steps:
-  - {query: "INSERT {_key: 'alice'} INTO people", error: {type: QueryConflict, code: query_conflict, status: 409, error_num: 1210}}
+  - {query: "INSERT {_key: 'alice'} INTO people", error: {type: DuplicateKey, code: query_conflict, status: 409}}
   - {query: "INSERT {_key: 'alice', n: 1} INTO people OPTIONS {overwriteMode: 'replace'} RETURN NEW.n", rows: [1]}
 
 - name: a-query-has-only-so-much-time

@@ -5925,7 +5925,8 @@ export interface Problem {
 
   /**
    * With schema_violation, if only the key is wrong: the key that the
-   * document's primary key gives.
+   * document's primary key gives. With query_conflict and error_num 1210, the
+   * key that is taken.
    */
   readonly key?: string;
 

@@ -23,6 +23,7 @@ import {
   PreconditionFailedError,
   type ProblemDocument,
   QueryConflictError,
+  QueryDuplicateKeyError,
   QueryError,
   SchemaViolationError,
   ServerError,
@@ -38,6 +39,9 @@ import {
 } from "./errors.js";
 
 type ApiErrorKind = new (details: ApiErrorInit) => ApiError;
+
+/** The AQL error number. */
+const DUPLICATE_KEY = 1210;
 
 const BY_CODE: ReadonlyMap<string, ApiErrorKind> = new Map<string, ApiErrorKind>([
   ["entity_not_found", EntityNotFoundError],
@@ -91,7 +95,9 @@ export function apiError(
   retryable: boolean = problem["retryable"] === true,
 ): ApiError {
   const byStatus = status >= 500 ? ServerError : status >= 400 ? BadRequestError : ApiError;
-  const kind = BY_CODE.get(text(problem["code"])) ?? BY_STATUS.get(status) ?? byStatus;
+  const byCode = BY_CODE.get(text(problem["code"]));
+  const isDuplicateKey = byCode === QueryConflictError && problem["error_num"] === DUPLICATE_KEY;
+  const kind = isDuplicateKey ? QueryDuplicateKeyError : (byCode ?? BY_STATUS.get(status) ?? byStatus);
   return new kind({
     status,
     problem,

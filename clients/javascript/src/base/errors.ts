@@ -18,7 +18,7 @@
  *     │   ├── TooLargeError      413: the request exceeds `limit`
  *     │   ├── SchemaViolationError   422: the document violates the schema; see `violations`
  *     │   └── QueryError         a query is invalid, failed or was canceled
- *     │       └── QueryConflictError   409: duplicate key or concurrent modification
+ *     │       └── QueryConflictError   409: concurrent modification
  *     ├── UnauthorizedError      401
  *     ├── ForbiddenError         403
  *     ├── NotFoundError          404
@@ -279,7 +279,7 @@ export class QueryError extends BadRequestError {
   }
 }
 
-/** A query hit a duplicate key or a concurrent modification. Also an instance of `ConflictError`. */
+/** A query hit a concurrent modification. Also an instance of `ConflictError`. */
 export class QueryConflictError extends QueryError {}
 
 /** 401: the token is missing, invalid or expired. */
@@ -367,12 +367,28 @@ export class PreconditionFailedError extends ApiError {
   }
 }
 
-/** `insert` found that an entity with the document's key already exists. */
+/**
+ * `insert`, or a query's INSERT, found that an entity with the document's key already exists. That of a query is also a
+ * `QueryConflictError`.
+ */
 export class DuplicateKeyError extends PreconditionFailedError {
   /** The key. */
   get key(): string {
     return text(this.problem["key"]);
   }
+}
+
+/**
+ * The `DuplicateKeyError` of a query, which also has a position and `writesExecuted`.
+ *
+ * @internal
+ */
+export class QueryDuplicateKeyError extends QueryConflictError {
+  get key(): string {
+    return text(this.problem["key"]);
+  }
+
+  readonly version = null;
 }
 
 /** 422: the idempotency key was already used for a different request. */
@@ -496,6 +512,10 @@ registerErrors({
 });
 
 Object.defineProperty(QueryConflictError.prototype, brands.get(ConflictError) as symbol, { value: true });
+for (const kind of [PreconditionFailedError, DuplicateKeyError]) {
+  Object.defineProperty(QueryDuplicateKeyError.prototype, brands.get(kind) as symbol, { value: true });
+}
+QueryDuplicateKeyError.prototype.name = DuplicateKeyError.prototype.name;
 
 Object.defineProperty(ThemisError, Symbol.hasInstance, {
   value(this: typeof ThemisError, value: unknown): boolean {

@@ -14,7 +14,7 @@
         │   ├── TooLarge            413: a limit, named in `limit`
         │   ├── SchemaViolation     422: the document violates the schema; see `violations`
         │   └── QueryError          a failed query, with its line and column
-        │       └── QueryConflict   also a Conflict: a duplicate key or a concurrent write
+        │       └── QueryConflict   also a Conflict: a concurrent write
         ├── Unauthorized            401
         ├── Forbidden               403
         ├── NotFound                404
@@ -356,7 +356,7 @@ class UniqueViolation(Conflict):
 
 
 class QueryConflict(QueryError, Conflict):
-    """A query's write hit an existing key or a concurrent change."""
+    """A query's write hit a concurrent change. The `DuplicateKey` of a query is one too."""
 
 
 class PositionExpired(ApiError):
@@ -373,12 +373,16 @@ class PreconditionFailed(ApiError):
 
 
 class DuplicateKey(PreconditionFailed, AlreadyExists):
-    """`insert` found that an entity with the document's key already exists."""
+    """`insert`, or a query's INSERT, found that an entity with the document's key already exists."""
 
     @property
     def key(self) -> str:
         """The key."""
         return _text(self.problem.get("key"))
+
+
+class _DuplicateKeyError(DuplicateKey, QueryConflict):
+    """The `DuplicateKey` of a query, which also has a position and `writes_executed`."""
 
 
 class IdempotencyKeyReused(ApiError):
@@ -521,6 +525,9 @@ def _failure_message(failure: BatchFailure) -> str:
     return error.message + (_UNKNOWN if error.outcome_unknown else "")
 
 
+_DUPLICATE_KEY: Final = 1210
+"""The AQL error number."""
+
 _BY_CODE: dict[str, type[ApiError]] = {
     "entity_not_found": EntityNotFound,
     "namespace_not_found": NamespaceNotFound,
@@ -574,6 +581,8 @@ def api_error(
     """The error of the right class for a problem document, which may come from a proxy and be anything."""
     code = _text(problem.get("code"))
     kind = _BY_CODE.get(code) or _BY_STATUS.get(status)
+    if kind is QueryConflict and problem.get("error_num") == _DUPLICATE_KEY:
+        kind = _DuplicateKeyError
     if kind is None:
         kind = ServerError if status >= 500 else BadRequest if status >= 400 else ApiError
     return kind(

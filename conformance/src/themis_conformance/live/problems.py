@@ -45,6 +45,7 @@ _BY_STATUS: Final = {
     503: "Unavailable",
     507: "DiskFull",
 }
+_DUPLICATE_KEY: Final = 1210
 _MEMBERS: Final = ("code", "retryable", "request_id", "version", "limit", "lag_ms", "error_num", "line", "column")
 
 
@@ -57,4 +58,6 @@ def error_of(answer: Response) -> dict[str, Any]:
     found: dict[str, Any] = {name: problem[name] for name in _MEMBERS if name in problem}
     message = f"{answer.status} {code}: {problem.get('detail', '')}"
     kind = _BY_CODE.get(code) or _BY_STATUS.get(answer.status) or other
+    if kind == "QueryConflict" and problem.get("error_num") == _DUPLICATE_KEY:
+        kind = "DuplicateKey"
     return {**found, "code": code, "kind": "api", "type": kind, "status": answer.status, "message": message}

@@ -10,7 +10,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.observability.log import get_logger
-from themis_server.query.errors import Number
+from themis_server.query.errors import Number, key_of_duplicate
 from themis_server.worker.connection import WorkerLost
 from themis_server.worker.protocol.messages import InternalFailure, Outcome, OutOfMemory, QueryFailure, RequestFailure
 
@@ -90,7 +90,9 @@ def from_outcome(outcome: Outcome, request: QueryRequest, query_id: str) -> Them
         return outcome_unknown(outcome.detail)
     written = {"writes_executed": outcome.written} if outcome.written else {}
     reads = {"reads": outcome.reads} if outcome.reads else {}
-    return ThemisServerError(_code(outcome), outcome.detail, error_num=outcome.number, **position, **written, **reads)
+    key = {"key": key_of_duplicate(outcome.detail)} if outcome.number == Number.UNIQUE_CONSTRAINT_VIOLATED else {}
+    fields = {**position, **written, **reads, **key}
+    return ThemisServerError(_code(outcome), outcome.detail, error_num=outcome.number, **fields)
 
 
 def _code(outcome: QueryFailure) -> ErrorCode:

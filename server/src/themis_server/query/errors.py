@@ -7,11 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable
 from enum import IntEnum
-from typing import Any, NamedTuple, Protocol, TypeVar
+from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
 T = TypeVar("T")
+
+
+_EXISTS: Final = " already exists"
 
 
 class Number(IntEnum):
@@ -104,6 +107,16 @@ class QueryError(Exception):
         self.number = number
         self.detail = detail
         self.at = at
+
+
+def duplicate_key(collection: str, key: str) -> QueryError:
+    """Return the error of an INSERT whose key is taken."""
+    return QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, f"{collection}/{key}{_EXISTS}")
+
+
+def key_of_duplicate(detail: str) -> str:
+    """Return the key in the detail of a `duplicate_key`, which is all that a journal keeps of it."""
+    return detail.partition("/")[2].removesuffix(_EXISTS)
 
 
 class UnsupportedError(QueryError):

@@ -106,7 +106,8 @@ class Database:
 
         Raises:
             QueryError: The query is invalid, failed or was stopped; the message shows the position.
-            QueryConflict: A write hit an existing key or a concurrent change.
+            DuplicateKey: An INSERT hit an existing key.
+            QueryConflict: A write hit a concurrent change.
         """
         codec = DocumentCodec(type)
         rows = self._run(queries.query(codec.reading(self._core_for(options)), text, params or {}))

@@ -35,7 +35,8 @@ class QueryMethods(Methods):
 
         Raises:
             QueryError: The query is invalid, failed or was stopped; the message shows the position.
-            QueryConflict: A write hit an existing key or a concurrent change.
+            DuplicateKey: An INSERT hit an existing key.
+            QueryConflict: A write hit a concurrent change.
         """
         if text is None:
             # Not a named argument, because beside a positional text `aql` is a bind parameter like any other.
@@ -64,7 +65,8 @@ class QueryMethods(Methods):
 
         Raises:
             QueryError: A statement is invalid or failed, and nothing was written. An ASSERT has `error_num` 1593.
-            QueryConflict: A write hit an existing key, or conflicts went on until the time limit.
+            DuplicateKey: An INSERT hit an existing key.
+            QueryConflict: Conflicts went on until the time limit.
         """
         rows = self._run(queries.run_script(self._core, text, queries.merge_params(mapping, params)))
         emit_warnings(rows.warnings)

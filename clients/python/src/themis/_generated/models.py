@@ -5433,7 +5433,9 @@ class Problem(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """With schema_violation, all violations of the document."""
 
     key: str | None = None
-    """With schema_violation, if only the key is wrong: the key that the document's primary key gives."""
+    """With schema_violation, if only the key is wrong: the key that the document's primary key gives. With
+    query_conflict and error_num 1210, the key that is taken.
+    """
 
     urn: str | None = None
     """For a transaction, the entity whose operation failed."""

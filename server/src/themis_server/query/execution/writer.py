@@ -22,7 +22,7 @@ from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.commit.retries import Conflict
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES, DocumentReader
 from themis_server.query.documents.scan import parse_key, uuid_of
-from themis_server.query.errors import MisorderedError, Number, QueryError, Refusal, RefusedWriteError
+from themis_server.query.errors import MisorderedError, Number, QueryError, Refusal, RefusedWriteError, duplicate_key
 from themis_server.query.execution.new_keys import (
     derived_key,
     generate_key_values,
@@ -123,8 +123,7 @@ class Writer:
             if old is None:
                 return plain
             if overwrite == "conflict":
-                detail = f"{self.collection.name}/{name or uuid_from_bytes(uuid)} already exists"
-                raise QueryError(Number.UNIQUE_CONSTRAINT_VIOLATED, detail)
+                raise duplicate_key(self.collection.name, name or uuid_from_bytes(uuid))
             return old if overwrite == "ignore" else self.apply_change(old, document, replaces=overwrite == "replace")
 
         exists = False if overwrite in ("conflict", "ignore") else None

@@ -68,6 +68,16 @@ public final class AsyncDatabase implements AutoCloseable {
   }
 
   /**
+   * Runs a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public CompletableFuture<QueryResult<Object>> query(String text) {
+    return query(text, Map.of());
+  }
+
+  /**
    * Runs a query and fetches all rows. A query that writes is retried with an idempotency key, and
    * applies once.
    *
@@ -91,6 +101,16 @@ public final class AsyncDatabase implements AutoCloseable {
   public <T> CompletableFuture<QueryResult<T>> query(
       String text, Map<String, ?> params, RowOptions<T> options) {
     return client.query(text, options.type, params, options.query);
+  }
+
+  /**
+   * Streams a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public AsyncRowIterator<Object> stream(String text) {
+    return stream(text, Map.of());
   }
 
   /**
@@ -118,6 +138,16 @@ public final class AsyncDatabase implements AutoCloseable {
   }
 
   /**
+   * Explains a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return its execution plan
+   */
+  public CompletableFuture<QueryPlan> explain(String text) {
+    return explain(text, Map.of());
+  }
+
+  /**
    * Explains a query.
    *
    * @param text the AQL
@@ -139,6 +169,16 @@ public final class AsyncDatabase implements AutoCloseable {
   public CompletableFuture<QueryPlan> explain(
       String text, Map<String, ?> params, QueryOptions options) {
     return client.explain(text, params, options);
+  }
+
+  /**
+   * Runs a script that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public CompletableFuture<QueryResult<Object>> runScript(String text) {
+    return runScript(text, Map.of());
   }
 
   /**

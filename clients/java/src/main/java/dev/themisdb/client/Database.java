@@ -64,6 +64,16 @@ public final class Database implements AutoCloseable {
   }
 
   /**
+   * Runs a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public QueryResult<Object> query(String text) {
+    return query(text, Map.of());
+  }
+
+  /**
    * Runs a query and fetches all rows. A query that writes is retried with an idempotency key, and
    * applies once.
    *
@@ -86,6 +96,16 @@ public final class Database implements AutoCloseable {
    */
   public <T> QueryResult<T> query(String text, Map<String, ?> params, RowOptions<T> options) {
     return client.query(text, options.type, params, options.query);
+  }
+
+  /**
+   * Streams a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public RowIterator<Object> stream(String text) {
+    return stream(text, Map.of());
   }
 
   /**
@@ -113,6 +133,16 @@ public final class Database implements AutoCloseable {
   }
 
   /**
+   * Explains a query that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return its execution plan
+   */
+  public QueryPlan explain(String text) {
+    return explain(text, Map.of());
+  }
+
+  /**
    * Explains a query.
    *
    * @param text the AQL
@@ -133,6 +163,16 @@ public final class Database implements AutoCloseable {
    */
   public QueryPlan explain(String text, Map<String, ?> params, QueryOptions options) {
     return client.explain(text, params, options);
+  }
+
+  /**
+   * Runs a script that has no bind parameters.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public QueryResult<Object> runScript(String text) {
+    return runScript(text, Map.of());
   }
 
   /**

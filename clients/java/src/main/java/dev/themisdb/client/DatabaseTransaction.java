@@ -71,6 +71,16 @@ public final class DatabaseTransaction implements AutoCloseable {
   }
 
   /**
+   * Runs a query that has no bind parameters in this transaction.
+   *
+   * @param text the AQL
+   * @return the rows, as maps, lists and scalars
+   */
+  public QueryResult<Object> query(String text) {
+    return query(text, Map.of());
+  }
+
+  /**
    * Runs a query in this transaction.
    *
    * @param text the AQL

@@ -96,6 +96,12 @@ class DatabaseLiveTest {
         db.transaction(tx -> reads.apply(tx.collection("things")), TransactionOptions.READ_ONLY));
     assertEquals(List.of(expected), things.iterate().stream().toList());
     assertThrows(DuplicateKeyException.class, () -> things.insert(expected));
+    String again = "FOR t IN things INSERT {_key: t._key} INTO things";
+    assertEquals(
+        expected.get("_key"),
+        assertThrows(DuplicateKeyException.class, () -> db.query(again)).key());
+    assertThrows(DuplicateKeyException.class, () -> db.runScript(again));
+    assertThrows(DuplicateKeyException.class, () -> db.transaction(tx -> tx.query(again)));
     assertEquals(1, things.putMany(List.of(expected)));
     assertThrows(
         PreconditionFailedException.class,

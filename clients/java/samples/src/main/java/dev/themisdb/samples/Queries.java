@@ -57,7 +57,7 @@ final class Queries {
       }
 
       try {
-        db.query("FOR t IN trips\n  FILTER t.km = 100\n  RETURN t", Map.of());
+        db.query("FOR t IN trips\n  FILTER t.km = 100\n  RETURN t");
       } catch (QueryException e) {
         System.out.println(e.getMessage());
       }

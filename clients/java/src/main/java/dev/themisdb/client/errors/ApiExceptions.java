@@ -7,6 +7,9 @@ import java.util.function.Function;
 /** Maps error codes and statuses to exception classes. */
 final class ApiExceptions {
 
+  /** The AQL error number. */
+  private static final int DUPLICATE_KEY = 1210;
+
   private static final Map<String, Function<Facts, ApiException>> BY_CODE =
       Map.ofEntries(
           Map.entry("entity_not_found", EntityNotFoundException::new),
@@ -22,7 +25,7 @@ final class ApiExceptions {
           Map.entry("lag_exceeded", LagExceededException::new),
           Map.entry("session_not_reached", SessionNotReachedException::new),
           Map.entry("outcome_unknown", OutcomeUnknownException::new),
-          Map.entry("query_conflict", QueryConflictException::new),
+          Map.entry("query_conflict", ApiExceptions::queryConflict),
           Map.entry("transaction_conflict", TransactionConflictException::new),
           Map.entry("unique_violation", UniqueViolationException::new),
           Map.entry("schema_violation", SchemaViolationException::new),
@@ -48,6 +51,12 @@ final class ApiExceptions {
           Map.entry(507, DiskFullException::new));
 
   private ApiExceptions() {}
+
+  private static ApiException queryConflict(Facts facts) {
+    return facts.problem().path("error_num").asInt() == DUPLICATE_KEY
+        ? new DuplicateKeyException(facts)
+        : new QueryConflictException(facts);
+  }
 
   static ApiException of(Facts facts) {
     String code = facts.text("code");

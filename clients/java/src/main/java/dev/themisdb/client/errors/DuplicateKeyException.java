@@ -1,6 +1,8 @@
 package dev.themisdb.client.errors;
 
-/** An insert found that an entity with the document's key already exists. */
+import java.util.OptionalLong;
+
+/** An insert, also that of a query, found that an entity with the document's key already exists. */
 public class DuplicateKeyException extends PreconditionFailedException {
 
   private static final long serialVersionUID = 1L;
@@ -21,5 +23,14 @@ public class DuplicateKeyException extends PreconditionFailedException {
    */
   public String key() {
     return text("key").orElse("");
+  }
+
+  /**
+   * Returns the number of documents that a query in batches wrote before it failed.
+   *
+   * @return the number, if reported
+   */
+  public OptionalLong writesExecuted() {
+    return integer("writes_executed");
   }
 }

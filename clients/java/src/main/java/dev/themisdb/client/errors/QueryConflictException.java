@@ -1,6 +1,6 @@
 package dev.themisdb.client.errors;
 
-/** 409: a document that a query writes already exists or was modified concurrently. */
+/** 409: a document that a query writes was modified concurrently. */
 public class QueryConflictException extends QueryException {
 
   private static final long serialVersionUID = 1L;

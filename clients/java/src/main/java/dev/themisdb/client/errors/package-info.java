@@ -19,7 +19,7 @@
  *         │   ├── TooLargeException            413: a limit, named in limit()
  *         │   ├── SchemaViolationException     422: violations() of the schema of a collection
  *         │   └── QueryException               a query failed: line(), column()
- *         │       └── QueryConflictException   409: duplicate key or concurrent write
+ *         │       └── QueryConflictException   409: concurrent write
  *         ├── UnauthorizedException            401
  *         ├── ForbiddenException               403
  *         ├── NotFoundException                404

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision with schema_changed, the catalog revision of the active schema; null if absent
  * @param violations with schema_violation, all violations of the document; null if absent
  * @param key with schema_violation, if only the key is wrong: the key that the document's primary
- *     key gives; null if absent
+ *     key gives. With query_conflict and error_num 1210, the key that is taken; null if absent
  * @param urn for a transaction, the entity whose operation failed; null if absent
  * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
  *     if absent
@@ -132,7 +132,7 @@ public record Problem(
    * @param revision with schema_changed, the catalog revision of the active schema; null if absent
    * @param violations with schema_violation, all violations of the document; null if absent
    * @param key with schema_violation, if only the key is wrong: the key that the document's primary
-   *     key gives; null if absent
+   *     key gives. With query_conflict and error_num 1210, the key that is taken; null if absent
    * @param urn for a transaction, the entity whose operation failed; null if absent
    * @param constraint with foreign_key_violation, the name of the foreign key or of the graph; null
    *     if absent
