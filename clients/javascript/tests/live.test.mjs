@@ -437,6 +437,22 @@ live("putMany takes the keys of a sequence, and replaces no row under them", asy
   assert.deepEqual((await rows.getMany([1, 2, 3])).map(fieldsOf), [{ id: 1, n: 1 }, { id: 2, n: 2 }, { id: 3 }]);
 });
 
+live("a Float32Array is sent with the fewest digits that read back the same", async ({ client }) => {
+  const short = [0.1, -0.023456788, 1e-20, 1e-45, 3.4e38, 16777216, 0];
+  const rows = client.collection("rows");
+  await rows.put("a", { short: Float32Array.from(short), double: Float64Array.of(Math.fround(0.1)) });
+  assert.deepEqual(fieldsOf(await rows.get("a")), { short, double: [Math.fround(0.1)] });
+
+  const bits = Uint32Array.from({ length: 5000 }, (_, at) => Math.imul(at, 2654435761));
+  const v = new Float32Array(bits.buffer).filter((number) => number !== 0 && Math.abs(number) < 1e15);
+  const [sent] = (await client.query("RETURN @v", { v })).results;
+  assert.deepEqual(Float32Array.from(sent), v);
+  for (const number of sent) {
+    const digits = Math.abs(number).toExponential().split("e")[0].replace(".", "").length;
+    assert.ok(digits === 1 || Math.fround(Number(Math.fround(number).toPrecision(digits - 1))) !== Math.fround(number));
+  }
+});
+
 live("typed arrays are lists, and documents and parameters have one encoding", async ({ client }) => {
   const rows = client.collection("rows");
   const at = { toJSON: () => "2026-03-01T21:00:00.5+09:00[Asia/Tokyo]" };

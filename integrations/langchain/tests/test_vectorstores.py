@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from array import array
 from typing import Any
 from uuid import uuid4
 
@@ -206,3 +207,12 @@ def test_ids_and_metadata_come_back_as_stored(store: ThemisVectorStore) -> None:
     stored = store.add_texts(["cat"] * 3, [metadata] * 3, ids=names, batch_size=100)
     assert stored == ids(store.get_by_ids(stored)) == ["caf\u00e9", "cafe\u0301", "0"]
     assert [one.metadata for one in store.similarity_search("cat", filter={"a.b": 1})] == [metadata] * 3
+
+
+def test_embeddings_of_single_precision_are_stored_with_few_digits(themis_db: ThemisClient) -> None:
+    class Model(Known):
+        def embed_documents(self, texts: list[str]) -> list[list[float]]:
+            return [array("f", [0.1, 0.7]).tolist(), [0.1, 1 / 3]]
+
+    ThemisVectorStore.from_texts(["a", "b"], Model(), client=themis_db, collection="texts")
+    assert themis_db.query("FOR t IN texts SORT t.text RETURN t.embedding") == [[0.1, 0.7], [0.1, 1 / 3]]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from array import array
 from typing import Any
 
 import pytest
@@ -229,3 +230,10 @@ def test_a_query_that_cannot_be_honoured_is_an_error(store: ThemisVectorStore) -
         nearest(store, embedding_field="title")
     with pytest.raises(TypeError, match="argument where"):
         store.query(VectorStoreQuery(query_embedding=[1.0, 0.0]), where={"legs": 2})
+
+
+def test_embeddings_of_single_precision_are_stored_with_few_digits(themis_db: ThemisClient) -> None:
+    embeddings = {"a": array("f", [0.1, 0.7]).tolist(), "b": [0.1, 1 / 3]}
+    store = ThemisVectorStore(client=themis_db, collection="texts")
+    store.add([TextNode(text=text, embedding=embedding) for text, embedding in embeddings.items()])
+    assert themis_db.query("FOR t IN texts SORT t.text RETURN t.embedding") == [[0.1, 0.7], [0.1, 1 / 3]]

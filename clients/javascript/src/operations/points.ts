@@ -8,6 +8,7 @@ import { checkName, checkOptionNames, invalidArgument } from "../base/validation
 import { invoke, namespaceOf } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
 import type { CallOptions, NamespaceOption } from "../core/options.js";
+import { shortened } from "../values/float32.js";
 import { type ExactNumber, parseExactly } from "../values/exact_number.js";
 
 // About 4 MiB.
@@ -99,7 +100,7 @@ function rowsOf(points: Iterable<SeriesPoint> | PointColumns): Rows {
     }
     return rows;
   }
-  const columns = Object.entries(points);
+  const columns = Object.entries(points).map(([name, values]) => [name, shortened(values)] as const);
   const count = (points as Partial<PointColumns>).time?.length;
   if (count === undefined || columns.some(([, values]) => values.length !== count)) {
     throw new ConfigurationError("columns must include `time` and have equal lengths");

@@ -10,6 +10,7 @@
  */
 
 import { EncodingError } from "../base/errors.js";
+import { shortened } from "./float32.js";
 import { typeTag } from "../base/validation.js";
 import { type DecimalDecoding, ExactJsonReader } from "./exact_json_reader.js";
 import { hasInexactNumber, isDecimal, isExactNumber, isJsonNumber, parseExactly } from "./exact_number.js";
@@ -188,7 +189,7 @@ class JsonEncoder {
     }
     const parts: string[] = [];
     if (isList(value)) {
-      for (const item of value) {
+      for (const item of shortened(value)) {
         parts.push(this.#stringify(item, String(parts.length), depth + 1));
       }
       return `[${parts.join(",")}]`;

@@ -13,6 +13,7 @@ from langchain_core.embeddings import Embeddings
 from langchain_core.runnables.config import run_in_executor
 from langchain_core.vectorstores import VectorStore, VectorStoreRetriever
 from langchain_core.vectorstores.utils import maximal_marginal_relevance
+from numpy.typing import NDArray
 
 from langchain_themisdb.filters import Condition, SearchFilter
 from langchain_themisdb.keys import key_of_id
@@ -366,9 +367,10 @@ def _scored(rows: Iterable[Mapping[str, Any]]) -> list[tuple[Document, float]]:
     return [(_document(row), float(row["score"])) for row in rows]
 
 
-def _as_floats(vector: Iterable[float]) -> list[float]:
-    """Convert to Python floats; some models return numpy's."""
-    return [float(number) for number in vector]
+def _as_floats(vector: Iterable[float]) -> NDArray[np.floating[Any]]:
+    """Return an array of float32 if that loses nothing, as for most models: the SDK then sends half the digits."""
+    doubles = np.fromiter(vector, np.float64)
+    return singles if np.array_equal(singles := doubles.astype(np.float32), doubles) else doubles
 
 
 def _document(entity: Mapping[str, Any]) -> Document:

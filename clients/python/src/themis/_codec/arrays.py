@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from typing import Any, Final, Protocol
 
-__all__ = ["Array", "as_builtin"]
+from themis._codec.float32 import shorten_all
+
+__all__ = ["Array", "as_builtin", "is_float32"]
 
 _BUILTINS: Final[frozenset[type]] = frozenset({str, int, float, bool, list, dict, type(None)})
+_FLOAT32: Final = frozenset({"float32", "torch.float32", "float[pyarrow]", "float", "f"})
 _DATE_TYPES: Final = frozenset({"datetime64[Y]", "datetime64[M]", "datetime64[W]", "datetime64[D]"})
 
 
@@ -25,7 +28,15 @@ def as_builtin(value: Any) -> Any:
     if value.__class__.__module__.startswith("numpy") and value.dtype.kind in "mM":
         return _times(value)
     convert = getattr(value, "tolist", None) or getattr(value, "to_list", None)
-    return value if convert is None else convert()
+    if convert is None:
+        return value
+    return shorten_all(convert()) if is_float32(value) else convert()
+
+
+def is_float32(value: Any) -> bool:
+    """Whether an array or a scalar has single precision. Every library names that type in its own way."""
+    names = getattr(value, "dtype", None), getattr(value, "type", None), getattr(value, "typecode", None)
+    return str(next((name for name in names if name is not None), "")).lower() in _FLOAT32
 
 
 def _times(value: Any) -> Any:

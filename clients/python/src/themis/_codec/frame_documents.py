@@ -9,8 +9,9 @@ from typing import Any, Final, Protocol, runtime_checkable
 
 import msgspec
 
-from themis._codec.arrays import as_builtin
+from themis._codec.arrays import as_builtin, is_float32
 from themis._codec.arrow_documents import batch_to_documents
+from themis._codec.float32 import shorten_all
 from themis._codec.frame_builder import load
 from themis._codec.precise_times import plus_nanoseconds
 from themis.errors import EncodingError
@@ -62,7 +63,7 @@ def _python_values(pyarrow: Any, array: Any) -> list[Any]:
 
     try:
         if not (is_duration or is_time or types.is_timestamp(kind)):
-            return list(array.to_pylist())
+            return list(as_builtin(array))
         counts = array.view(pyarrow.int64() if kind.bit_width == 64 else pyarrow.int32()).to_pylist()
         return [None if count is None else convert(count) for count in counts]
     except OverflowError as error:
@@ -87,6 +88,8 @@ def _from_pandas(frame: Any) -> Iterator[dict[str, Any]]:
             return [convert(member) for member in members]
         return None if is_missing(builtin) else builtin
 
+    singles = [name for name, column in frame.items() if is_float32(column)]
     for start in range(0, len(frame), _CHUNK_ROWS):
         for row in frame.iloc[start : start + _CHUNK_ROWS].to_dict("records"):
+            row.update({name: shorten_all(row[name]) for name in singles})
             yield {str(name): convert(value) for name, value in row.items() if not is_missing(value)}

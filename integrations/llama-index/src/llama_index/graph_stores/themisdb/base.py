@@ -21,6 +21,7 @@ from llama_index.vector_stores.themisdb.arguments import as_list, reject_unknown
 from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.nearest import nearest
+from llama_index.vector_stores.themisdb.vectors import as_vector
 
 from themis import AlreadyExists, Database, ThemisClient
 
@@ -232,7 +233,7 @@ def _ids_of(names: list[str] | None) -> list[str]:
 def _node_fields(node: LabelledNode) -> dict[str, Any]:
     written: dict[str, Any] = {"label": node.label, "properties": node.properties}
     if node.embedding is not None:
-        written["embedding"] = [float(number) for number in node.embedding]
+        written["embedding"] = as_vector(node.embedding)
     return written | ({"text": node.text} if isinstance(node, ChunkNode) else {"name": getattr(node, "name", node.id)})
 
 

@@ -22,6 +22,7 @@ from llama_index.vector_stores.themisdb.conditions import FilterBuilder
 from llama_index.vector_stores.themisdb.keys import key_of_node
 from llama_index.vector_stores.themisdb.keywords import KEYWORD_MODES, best_matches
 from llama_index.vector_stores.themisdb.nearest import nearest
+from llama_index.vector_stores.themisdb.vectors import as_vector
 
 from themis import AlreadyExists, Database, ThemisClient
 
@@ -78,7 +79,7 @@ class ThemisVectorStore(BasePydanticVectorStore):
                     "text": node.get_content(metadata_mode=MetadataMode.NONE),
                     "ref_doc_id": node.ref_doc_id,
                     "metadata": _metadata(node),
-                    "embedding": [float(number) for number in node.get_embedding()],  # some models give numpy's
+                    "embedding": as_vector(node.get_embedding()),
                 },
             )
             for node in nodes

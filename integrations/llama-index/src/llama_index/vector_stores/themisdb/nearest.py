@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from array import array
 from typing import Any
 
 from llama_index.core.vector_stores.types import VectorStoreQuery, VectorStoreQueryMode
 from llama_index.vector_stores.themisdb.conditions import FilterBuilder
+from llama_index.vector_stores.themisdb.vectors import as_vector
 
 from themis import ThemisClient
 
@@ -41,11 +43,11 @@ def nearest(
     return found
 
 
-def embedding_of(query: VectorStoreQuery) -> list[float]:
+def embedding_of(query: VectorStoreQuery) -> array[float]:
     """Return the vector to search for. Raises ValueError if there is none, or it is meant for another field."""
     if query.embedding_field not in (None, "embedding"):
         raise ValueError(f"the vectors are in the field 'embedding', not in {query.embedding_field!r}")
-    wanted = [] if query.query_embedding is None else [float(number) for number in query.query_embedding]
+    wanted = as_vector(() if query.query_embedding is None else query.query_embedding)
     if not any(wanted):
         raise ValueError("the query needs an embedding that is not all zeros")
     return wanted

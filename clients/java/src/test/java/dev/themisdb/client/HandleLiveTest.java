@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.errors.AlreadyExistsException;
 import dev.themisdb.client.errors.DuplicateKeyException;
 import dev.themisdb.client.errors.EncodingException;
@@ -236,6 +237,27 @@ class HandleLiveTest {
         assertThrows(
             PutManyException.class, () -> rows().putMany(List.of(Map.of("n", 1), Map.of("id", 1))));
     assertEquals(1, refused.failures().size());
+  }
+
+  @Test
+  void floatsAreSentWithTheirOwnDigits() {
+    float[] vector = {0.1f, -0.023456788f};
+    List<Double> expected = List.of(0.1, -0.023456788);
+    rows().put("put", Map.of("v", vector));
+    rows().putMany(List.of(Map.of("_key", "many", "v", vector)));
+    rows().insert(Map.of("_key", "insert", "v", vector));
+    rows().put("patch", Map.of());
+    rows().patch("patch", Map.of("v", vector));
+    client.query("INSERT {v: @v} INTO rows", Map.of("v", vector));
+    client.runTransaction(
+        tx -> {
+          tx.collection("rows").put("tx", Map.of("w", vector));
+          tx.collection("rows").patch("tx", Map.of("v", vector));
+          return null;
+        });
+    String query = "FOR r IN rows FILTER r.v == @v && (r.w || @v) == @v RETURN 1";
+    assertEquals(6, client.query(query, Map.of("v", expected)).size());
+    assertEquals(expected, RequestBuilder.numbers(vector));
   }
 
   @Test

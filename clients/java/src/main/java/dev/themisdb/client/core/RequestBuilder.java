@@ -165,13 +165,15 @@ public final class RequestBuilder {
   }
 
   /**
-   * Converts an array to a list.
+   * Converts an array to a list, by its digits: a cast would make 0.10000000149011612 of 0.1f.
    *
    * @param array the numbers
    * @return the list
    */
   public static List<Double> numbers(float[] array) {
-    return IntStream.range(0, array.length).mapToObj(at -> (double) array[at]).toList();
+    return IntStream.range(0, array.length)
+        .mapToObj(at -> Double.valueOf(Float.toString(array[at])))
+        .toList();
   }
 
   private static void put(
