@@ -9338,6 +9338,24 @@ components:
           type: array
           description: Indexes that the query would use instead of scanning; absent if there are none.
           items: {$ref: '#/components/schemas/IndexSuggestion'}
+        row_shape: {description: Present if the rows of a query are known to be objects., $ref: '#/components/schemas/QueryRowShape'}
+    QueryRowShape:
+      type: object
+      description: The attributes of a query's rows, as far as its text tells them.
+      required: [attributes, collections, omitted]
+      properties:
+        attributes:
+          type: array
+          description: Those that it names.
+          items: {type: string, description: A name.}
+        collections:
+          type: array
+          description: The rows also have the attributes of the documents of these collections.
+          items: {type: string, description: The name of a collection.}
+        omitted:
+          type: array
+          description: The attributes of those documents that it removes.
+          items: {type: string, description: A name.}
     IndexSuggestion:
       type: object
       description: A persistent index that would serve a query.

@@ -216,6 +216,36 @@ def test_durations_are_ordered_and_older_ones_survive(db: Database) -> None:
 
 
 @pytest.mark.slow
+def test_an_empty_frame_has_the_columns_of_a_full_one(db: Database) -> None:
+    db.collection("planes").put("a", {"seats": 1, "a.b": {"c": 2}, "tags": [{"d": 3}]})
+    for tail in (
+        "RETURN p",
+        "RETURN p.seats",
+        "RETURN {seats: p.seats, '2014': 1, p}",
+        "RETURN {...p, n: 1}",
+        "RETURN MERGE(UNSET(p, '_id', ['tags']), {n: 1})",
+        "RETURN KEEP(p, @names)",
+        "LET row = {n: 1} RETURN DISTINCT row",
+        "COLLECT seats = p.seats WITH COUNT INTO n RETURN {seats, n}",
+        "LET some = (FOR q IN @@all RETURN q) FOR one IN some RETURN one",
+        "UPDATE p WITH {} IN planes RETURN NEW",
+    ):
+        text = f"FOR p IN planes FILTER p.seats > @seats {tail}"
+        params = {name: value for name, value in (("names", ["seats"]), ("@all", "planes")) if f"@{name}" in tail}
+        full, empty = (db.query_arrow(text, {"seats": seats, **params}) for seats in (0, 9))
+        assert (full.num_rows, empty.num_rows) == (1, 0)
+        assert sorted(empty.column_names) == sorted(full.column_names), tail
+    assert db.query_arrow("FOR p IN planes UPDATE p WITH {} IN planes").column_names == []
+    assert db.query_arrow("FOR p IN planes LIMIT 0 REMOVE p IN planes RETURN {n: 1}", profile=True).column_names == [
+        "n"
+    ]
+
+    db.admin.create_collection("new", "relational")
+    db.admin.set_schema("new", {"properties": {"n": {"type": "integer"}}})
+    assert list(db.query_pandas("FOR n IN new RETURN n").columns) == ["_key", "_id", "_rev", "n"]
+    assert db.query_polars("FOR n IN new RETURN {b: 1, a: 2}").columns == ["b", "a"]
+
+
 def test_frames_are_stored_like_documents(db: Database) -> None:
     import pyarrow
 

@@ -20,6 +20,7 @@ from clients.python.tests.scripted_queries import STATS
 from themis import EncodingError, QueryWarning
 from themis._codec.exact_float import parse_float
 from themis._codec.frame_documents import documents
+from themis._codec.json_codec import encode_document
 from themis.frames import FrameBuilder, to_arrow, to_pandas, to_polars
 from themis.testing import FakeTransport, Request, Response, json_response
 
@@ -208,3 +209,46 @@ def test_a_column_has_decimals_where_doubles_would_make_its_numbers_equal() -> N
 def test_a_decimal_keeps_its_digits() -> None:
     price = Decimal("0.12345678901234567890")
     assert list(documents(pa.table({"price": [price]}))) == [{"price": price}]
+
+
+@pytest.mark.parametrize(
+    ("texts", "type_"),
+    [
+        (["2024-02-29", None, "0001-01-01"], pa.date32()),
+        ([None, "2024-02-29T10:00:00.000", "9999-12-31T23:59:59.999"], pa.timestamp("us")),
+        (["2024-02-29T10:00:00.500Z", None], pa.timestamp("us", "UTC")),
+        (["2024-02-29T10:00:00.123456789Z", "1969-12-31T23:59:59.000Z"], pa.timestamp("ns", "UTC")),
+    ],
+)
+def test_dates_arrive_as_dates_and_are_written_back_unchanged(texts: list[str | None], type_: pa.DataType) -> None:
+    rows = [{} if text is None else {"at": text} for text in texts]
+    assert to_arrow(rows)["at"].type == type_
+    assert to_pandas(rows)["at"].dt.year.dropna().tolist() == [int(text[:4]) for text in texts if text]
+    for frame in (to_arrow(rows), to_pandas(rows), to_polars(rows)):
+        assert [json.loads(encode_document(row)) for row in documents(frame)] == rows
+
+
+def test_times_with_offsets_are_instants() -> None:
+    column = to_arrow(["2024-01-01T01:00+01:00", "2024-01-01T00:00:00Z"])["value"]
+    assert column.to_pylist() == [datetime(2024, 1, 1, tzinfo=UTC)] * 2
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        ["2024-02-29", "soon"],
+        ["2024-02-29", "2024-02-30"],
+        ["2024-02-29", "2024-02-29\n"],
+        ["0000-01-01"],
+        ["20240229"],
+        ["2024-02-29", "2024-02-29T10:00:00Z"],
+        ["2024-02-29T10:00:00", "2024-02-29T10:00:00Z"],
+        ["2024-02-29T10:00:00.123456789Z", "9999-01-01T00:00:00Z"],
+    ],
+)
+def test_other_text_stays_text(texts: list[str]) -> None:
+    assert to_arrow(texts)["value"].to_pylist() == texts
+
+
+def test_a_key_is_no_date() -> None:
+    assert to_arrow([{"_key": "2024-02-29"}])["_key"].to_pylist() == ["2024-02-29"]

@@ -276,6 +276,7 @@ export type {
   QueryPlan,
   QueryResult,
   QueryRouting,
+  QueryRowShape,
   QueryStats,
   QueryStep,
   QueryStopped,

@@ -3559,6 +3559,20 @@ export interface IndexSuggestion {
   readonly fields: readonly string[];
 }
 
+/** The attributes of a query's rows, as far as its text tells them. */
+export interface QueryRowShape {
+  /** Those that it names. */
+  readonly attributes: readonly string[];
+
+  /**
+   * The rows also have the attributes of the documents of these collections.
+   */
+  readonly collections: readonly string[];
+
+  /** The attributes of those documents that it removes. */
+  readonly omitted: readonly string[];
+}
+
 /** A query's execution plan. */
 export interface QueryPlan {
   /** The human-readable plan, one step per line. */
@@ -3590,6 +3604,9 @@ export interface QueryPlan {
    * none.
    */
   readonly suggested_indexes?: readonly IndexSuggestion[];
+
+  /** Present if the rows of a query are known to be objects. */
+  readonly row_shape?: QueryRowShape;
 }
 
 /** A query's warnings, statistics and profile so far. */

@@ -124,6 +124,7 @@ import type {
   QueryPlan,
   QueryResult,
   QueryRouting,
+  QueryRowShape,
   QueryStats,
   QueryStep,
   QueryStopped,
@@ -280,6 +281,12 @@ export const isIndexSuggestion: Shape<IndexSuggestion> = record<IndexSuggestion>
   fields: list(text),
 });
 
+export const isQueryRowShape: Shape<QueryRowShape> = record<QueryRowShape>({
+  attributes: list(text),
+  collections: list(text),
+  omitted: list(text),
+});
+
 export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
   text: text,
   steps: list(isQueryStep),
@@ -288,6 +295,7 @@ export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
   warnings: list(isQueryWarning),
   routing: optional(isQueryRouting),
   suggested_indexes: optional(list(isIndexSuggestion)),
+  row_shape: optional(isQueryRowShape),
 });
 
 export const isQueryExtra: Shape<QueryExtra> = record<QueryExtra>({

@@ -24,7 +24,8 @@ def to_arrow(rows: Iterable[Any]) -> pyarrow.Table:
     """Convert query rows or a collection's documents to an Arrow table.
 
     Attributes become columns, with null where a row lacks one; rows that are not objects form the column `value`. A
-    column whose values have no common type holds each value's JSON as a string.
+    column whose values have no common type holds each value's JSON as a string. A column of ISO 8601 dates or times
+    gets that type.
 
     Raises:
         ImportError: pyarrow is not installed.

@@ -221,6 +221,7 @@ __all__ = [
     "QueryRequest",
     "QueryResult",
     "QueryRouting",
+    "QueryRowShape",
     "QueryStats",
     "QueryStep",
     "QueryStopped",
@@ -3232,6 +3233,19 @@ class IndexSuggestion(msgspec.Struct, kw_only=True, frozen=True):
     """The fields of the index, in order."""
 
 
+class QueryRowShape(msgspec.Struct, kw_only=True, frozen=True):
+    """The attributes of a query's rows, as far as its text tells them."""
+
+    attributes: list[str]
+    """Those that it names."""
+
+    collections: list[str]
+    """The rows also have the attributes of the documents of these collections."""
+
+    omitted: list[str]
+    """The attributes of those documents that it removes."""
+
+
 class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A query's execution plan."""
 
@@ -3255,6 +3269,9 @@ class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     suggested_indexes: list[IndexSuggestion] | None = None
     """Indexes that the query would use instead of scanning; absent if there are none."""
+
+    row_shape: QueryRowShape | None = None
+    """Present if the rows of a query are known to be objects."""
 
 
 class QueryExtra(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

@@ -23,10 +23,12 @@ from themis_server.query.explain import ExplainedStep, explain_steps, format_pla
 from themis_server.query.index_advisor import IndexSuggestion, suggest_indexes
 from themis_server.query.optimizer import searchable_collections
 from themis_server.query.parameterization import parameterize
+from themis_server.query.parser import parse
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
+from themis_server.query.row_shape import RowShape, shape_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.scatter.store import ScatterStore
@@ -92,6 +94,7 @@ class Explanation(msgspec.Struct):
     warnings: list[tuple[int, str]]
     routing: PredictedRouting | None = None
     suggested_indexes: list[IndexSuggestion] = []
+    row_shape: RowShape | None = None
 
 
 def execute_query(
@@ -237,6 +240,8 @@ def _explainer(
     is_shown = not (statement.is_fragment or statement.warm_up)
     suggested = suggest_indexes(statement, run) if is_shown else []
     estimates = estimate_scans(plan.block, run, statement.params) if is_shown else {}
+    has_shape = is_shown and not statement.is_script
+    shape = shape_of(parse(statement.text), statement.params, [*plan.collections]) if has_shape else None
 
     def explanation() -> Explanation:
         count, routing = store.count, None
@@ -246,6 +251,6 @@ def _explainer(
         steps = explain_steps(plan.block, count, estimates, profiler)
         warnings = [(int(number), detail) for number, detail in run.warnings]
         text, written = format_plan(steps, routing, suggested), sorted(plan.writes.collections)
-        return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested)
+        return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested, shape)
 
     return explanation

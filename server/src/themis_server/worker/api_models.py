@@ -10,6 +10,7 @@ from msgspec.structs import asdict
 from themis_server._generated import models
 from themis_server.query.engine import Explanation, QueryExecution
 from themis_server.query.explain import ExplainedStep
+from themis_server.query.row_shape import RowShape
 
 _DECIMALS: Final = 6
 
@@ -51,6 +52,13 @@ def query_plan(explanation: Explanation) -> models.QueryPlan:
             for one in explanation.suggested_indexes
         ]
         or None,
+        row_shape=None if explanation.row_shape is None else _row_shape(explanation.row_shape),
+    )
+
+
+def _row_shape(shape: RowShape) -> models.QueryRowShape:
+    return models.QueryRowShape(
+        attributes=[*shape.attributes], collections=[*shape.collections], omitted=[*shape.omitted]
     )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 from array import array
-from typing import Any, Final, cast
+from typing import Any, Final
 
 __all__ = ["shorten", "shorten_all"]
 
@@ -32,7 +32,7 @@ def shorten_all(value: Any) -> Any:
     """Apply `shorten` to a float, or to those in a list, at any depth."""
     if value.__class__ is not list:
         return shorten(value) if value.__class__ is float else value
-    members = cast("list[Any]", value)
+    members: list[Any] = value
     if len(members) >= _VECTORIZED_MIN and (numpy := sys.modules.get("numpy")) and set(map(type, members)) == {float}:
         return _shorten_vector(numpy, numpy.array(members))
     return list(map(shorten_all, members))

@@ -1,12 +1,12 @@
 """Builds the columns of a data frame.
 
 Rows are converted to Arrow columns one response at a time, and pandas and Polars read those. A column whose values have
-no common type, such as numbers and strings, holds the JSON of each.
+no common type, such as numbers and strings, holds the JSON of each. One of ISO 8601 strings holds dates or times.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal
 from importlib import import_module
 from itertools import chain
@@ -17,6 +17,7 @@ import msgspec
 from themis._codec.arrow_fields import JSON, metadata_of
 from themis._codec.exact_float import ExactFloat
 from themis._codec.json_codec import encode_json
+from themis._codec.time_columns import as_times
 from themis.errors import EncodingError
 
 if TYPE_CHECKING:
@@ -24,13 +25,14 @@ if TYPE_CHECKING:
     import polars
     import pyarrow
 
-__all__ = ["FrameBuilder", "Library", "load"]
+__all__ = ["VALUE", "FrameBuilder", "Library", "load"]
 
 Library: TypeAlias = Literal["pyarrow", "pandas", "polars"]
 
 _EXTRAS: Final[dict[Library, str]] = {"pyarrow": "arrow", "pandas": "pandas", "polars": "polars"}
-_VALUE: Final = "value"
+VALUE: Final = "value"
 """The column name for rows that are not objects."""
+_IDENTIFIERS: Final = frozenset({"_key", "_id", "_rev", "_from", "_to"})
 _AS_JSON: Final = metadata_of(JSON)
 _decode: Final = msgspec.json.Decoder().decode
 
@@ -100,12 +102,18 @@ class FrameBuilder:
         names = dict.fromkeys(chain.from_iterable(objects))
         self._parts.append((len(rows), {name: self._chunk([row.get(name) for row in objects]) for name in names}))
 
+    def declare(self, names: Iterable[str]) -> None:
+        """Add columns without rows, and so without a type."""
+        self._parts.append((0, {name: _Chunk(self._pyarrow.nulls(0)) for name in names}))
+
+    def __len__(self) -> int:
+        return sum(count for count, _ in self._parts)
+
     def table(self) -> pyarrow.Table:
         """Return the rows as an Arrow table."""
         fields: list[Any] = []
         arrays: list[Any] = []
-        for name, chunks in self._columns():
-            array, is_json, _ = self._joined(chunks)
+        for name, (array, is_json, _) in self._columns():
             fields.append(self._pyarrow.field(name, array.type, metadata=_AS_JSON if is_json else None))
             arrays.append(array)
         return cast("pyarrow.Table", self._pyarrow.table(arrays, schema=self._pyarrow.schema(fields)))
@@ -113,7 +121,7 @@ class FrameBuilder:
     def to_pandas(self) -> pandas.DataFrame:
         """Return the rows as a pandas DataFrame."""
         library = load("pandas")
-        columns = {name: self._series(library, self._joined(chunks)) for name, chunks in self._columns()}
+        columns = {name: self._series(library, column) for name, column in self._columns()}
         return cast("pandas.DataFrame", library.DataFrame(columns, copy=True))
 
     def to_polars(self) -> polars.DataFrame:
@@ -128,13 +136,16 @@ class FrameBuilder:
         if kinds - {self._has_objects}:
             raise EncodingError("cannot build columns: some rows are objects and some are not")
         if self._has_objects is False:
-            return [{_VALUE: row} for row in rows]
+            return [{VALUE: row} for row in rows]
         return rows if None not in rows else [row or {} for row in rows]
 
-    def _columns(self) -> Iterator[tuple[str, list[_Chunk]]]:
+    def _columns(self) -> Iterator[tuple[str, _Chunk]]:
         """Yield the columns in order of first appearance, with nulls for batches that lack them."""
         for name in dict.fromkeys(chain.from_iterable(part for _, part in self._parts)):
-            yield name, [part.get(name) or _Chunk(self._pyarrow.nulls(count)) for count, part in self._parts]
+            column = self._joined([part.get(name) or _Chunk(self._pyarrow.nulls(count)) for count, part in self._parts])
+            if self._pyarrow.types.is_string(column.array.type) and not (column.is_json or name in _IDENTIFIERS):
+                column = _Chunk(as_times(self._pyarrow, column.array))
+            yield name, column
 
     def _joined(self, chunks: list[_Chunk]) -> _Chunk:
         """The values of a column as one array, of a type that all of them have."""
@@ -171,4 +182,6 @@ class FrameBuilder:
             return array.to_pandas(types_mapper={array.type: library.Int64Dtype()}.get)
         if array.null_count and types.is_boolean(array.type):
             return array.to_pandas(types_mapper={array.type: library.BooleanDtype()}.get)
+        if types.is_date(array.type):  # as datetime64, they would be written back as times
+            return array.to_pandas(types_mapper=library.ArrowDtype)
         return array.to_pandas()

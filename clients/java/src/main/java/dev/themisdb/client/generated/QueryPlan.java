@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     shards; null if absent
  * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there are
  *     none; null if absent
+ * @param rowShape present if the rows of a query are known to be objects; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -32,7 +33,8 @@ public record QueryPlan(
     @JsonProperty(value = "collections", required = true) List<QueryCollection> collections,
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
     @Nullable QueryRouting routing,
-    @JsonProperty("suggested_indexes") @Nullable List<IndexSuggestion> suggestedIndexes) {
+    @JsonProperty("suggested_indexes") @Nullable List<IndexSuggestion> suggestedIndexes,
+    @JsonProperty("row_shape") @Nullable QueryRowShape rowShape) {
   /**
    * Validates required fields and copies lists.
    *
@@ -46,6 +48,7 @@ public record QueryPlan(
    *     different shards; null if absent
    * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there
    *     are none; null if absent
+   * @param rowShape present if the rows of a query are known to be objects; null if absent
    */
   public QueryPlan {
     Objects.requireNonNull(text, "text");
