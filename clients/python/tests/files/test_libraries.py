@@ -22,6 +22,7 @@ from clients.python.tests.files.tables import CHANGES, COLUMNS, PEOPLE, CsvStyle
 from clients.python.tests.files.test_resaved import read, refuse
 from themis_cli.files.arangodump import DumpReader, read_dump_collections
 from themis_cli.files.errors import AmbiguousInputError, FileError
+from themis_cli.files.formats import open_reader
 from themis_cli.files.import_options import ImportOptions
 from themis_cli.files.source import InputFile
 
@@ -281,3 +282,13 @@ def test_other_documents_are_named(name: str, told: str, tmp_path: Path) -> None
     (tmp_path / "file").write_bytes(packed.getvalue())
     with pytest.raises(FileError, match=told):
         read(tmp_path / "file")
+
+
+def test_nan_is_noted_once_wherever_it_is(tmp_path: Path) -> None:
+    numbers = [1.5] * 1500 + [float("nan")] * 2
+    (tmp_path / "t.jsonl").write_text("".join(f"{json.dumps({'n': n, 'word': 'NaN'})}\n" for n in numbers))
+    parquet.write_table(pyarrow.table({"n": numbers}), tmp_path / "t.parquet")
+    for name in ("t.jsonl", "t.parquet"):
+        rows = open_reader(InputFile(tmp_path / name), ImportOptions(), refuse)
+        assert [row.get("n") for chunk in rows.chunks() for row in chunk.documents][-3:] == [1.5, None, None]
+        assert ["NaN is" in note for note in rows.notes] == [True]

@@ -65,6 +65,8 @@ def _json_value(value: Any, name: str, report: _Report) -> Any:
     if isinstance(value, float):
         if math.isinf(value):
             report(f"{name} infinite", f"{name}: {value} is stored as a missing value because JSON has no infinity")
+        elif math.isnan(value):
+            report(f"{name} NaN", f"{name}: NaN is treated as a missing value")
         return value if math.isfinite(value) else None
     if isinstance(value, Decimal):
         if value == value.to_integral_value():

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -25,6 +25,7 @@ __all__ = [
     "NULL_KINDS",
     "CachedParser",
     "Column",
+    "ColumnHint",
     "ColumnProfile",
     "FileConventions",
     "InvalidCell",
@@ -88,6 +89,18 @@ class _Example:
     count: int = 0
 
 
+class ColumnHint(NamedTuple):
+    """What a file knows about a column beyond the text of its cells.
+
+    Attributes:
+        text_kinds: Cells that look like these kinds are text, unless an option or a schema declares a type.
+        notes: Remarks for the user.
+    """
+
+    text_kinds: frozenset[CellKind] = frozenset()
+    notes: tuple[str, ...] = ()
+
+
 @dataclass(slots=True)
 class ColumnProfile:
     """The cell classes observed in one column.
@@ -105,6 +118,7 @@ class ColumnProfile:
     examples: list[str] = field(default_factory=list[str])
     seen: set[str] = field(default_factory=set[str])
     nbsp_example: str = ""
+    hint: ColumnHint = field(default_factory=ColumnHint)
 
     def add(self, cells: Sequence[str], first_row: int) -> None:
         """Add the cells of consecutive rows."""
@@ -221,6 +235,8 @@ def infer_column(profile: ColumnProfile, conventions: FileConventions, options: 
         return _text_column(profile, conventions, options)
     type_: str = max(values, key=lambda kind: values[kind])
     has_invalid = len(values) > 1
+    if declared is None and type_ in profile.hint.text_kinds:
+        return _kept_as_text(profile, conventions, options, profile.first(type_).text, type_)
     if declared is not None:
         type_, has_invalid = ("number" if declared == "fraction" else declared), True
     elif has_invalid:
@@ -291,6 +307,15 @@ def _text_column(profile: ColumnProfile, conventions: FileConventions, options: 
                 )
     notes = (f"{profile.nbsp_example!r} contains a no-break space, unequal to a space",) if profile.nbsp_example else ()
     return _build_column(profile, "text", unescape_formula, conventions, has_invalid=False, notes=notes)
+
+
+def _kept_as_text(
+    profile: ColumnProfile, conventions: FileConventions, options: ImportOptions, example: str, type_: str
+) -> Column | Ambiguity:
+    text = _text_column(profile, conventions, options)
+    meaning = {"boolean": "true or false", "json": "JSON"}.get(type_, f"a {type_}")
+    note = f"{example:.40} is kept as text; --type {profile.name}={type_} reads it as {meaning}"
+    return replace(text, notes=(*text.notes, note)) if isinstance(text, Column) else text
 
 
 def _number_column(
@@ -424,9 +449,7 @@ def _boolean_column(
     words = frozenset(found.form for found in profile.classes if found.kind == "boolean")
     meaning = DECLARED_BOOLEANS if profile.name in options.types else boolean_mapping(words)
     if meaning is None:
-        text = _text_column(profile, conventions, options)
-        note = f"{', '.join(sorted(words))} is kept as text; --type {profile.name}=boolean reads it as true or false"
-        return replace(text, notes=(*text.notes, note)) if isinstance(text, Column) else text
+        return _kept_as_text(profile, conventions, options, ", ".join(sorted(words)), "boolean")
 
     def read(text: str) -> bool:
         known = meaning.get(text.lower())
@@ -446,7 +469,7 @@ def _build_column(
     has_invalid: bool,
     notes: tuple[str, ...] = (),
 ) -> Column:
-    null_markers = conventions.null_markers
+    null_markers, notes = conventions.null_markers, (*profile.hint.notes, *notes)
     errors = [example for found, example in profile.classes.items() if found.kind == "error"]
     if errors:
         notes = (*notes, f"{errors[0].text} in row {errors[0].row} is treated as a missing value")

@@ -10,6 +10,7 @@ from itertools import chain, islice
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from themis_cli.files.cells import EMPTY_STRING
+from themis_cli.files.columns import ColumnHint
 from themis_cli.files.encoding import Encoding, read_lines
 from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis_cli.files.import_options import ImportOptions
@@ -60,6 +61,10 @@ class DelimitedSheet:
         separator_name = _SEPARATORS.get(self._dialect.separator, repr(self._dialect.separator))
         is_single = self._dialect.separator == _NONE
         self.description = f"{encoding.name}, {'one column' if is_single else f'separated by {separator_name}'}"
+
+    def hint(self, index: int, first_row: int) -> ColumnHint:
+        """See `Sheet`: a text file has no types."""
+        return ColumnHint()
 
     def rows(self) -> Iterator[list[str]]:
         """Yield the rows, numbered as a spreadsheet would number them. Raises FileError."""

@@ -6,7 +6,6 @@ The file may be larger than memory; a single record may not.
 from __future__ import annotations
 
 import json
-import math
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, Final, NamedTuple
@@ -28,6 +27,7 @@ _SAMPLE: Final = 1000
 _BLANKS: Final = re.compile(r"(?:[ \t\r\n\x1e\ufeff]+|(?://|```)[^\r\n]*)*+")
 """Allowed between records: whitespace, comment lines and Markdown code fences."""
 _NEXT_LINE: Final = re.compile(r"\n(?=[ \t]*[{\[])")
+_NAN_NOTE: Final = "NaN is stored as null, because JSON has no such number"
 _CUT_OFF_CHARS: Final = 16
 """A parse error this close to the end of the buffer may be caused by the chunk boundary."""
 
@@ -38,11 +38,6 @@ class _Record(NamedTuple):
     value: Any
     chars: int
     error: str = ""
-
-
-def _constant(name: str) -> float | None:
-    """Parse NaN, which programs write for a missing number, as null, and Infinity as a float."""
-    return None if name == "NaN" else math.copysign(math.inf, -1 if name.startswith("-") else 1)
 
 
 class JsonReader:
@@ -116,8 +111,16 @@ class JsonReader:
         return found
 
     def _records(self) -> Iterator[_Record]:
-        reader = _StreamParser(read_text_chunks(self._source, self._encoding), self._source.name, self._convert)
-        return reader.records(self._path)
+        chunks = read_text_chunks(self._source, self._encoding)
+        return _StreamParser(chunks, self._source.name, self._convert, self._constant).records(self._path)
+
+    def _constant(self, name: str) -> float | None:
+        """Parse NaN, which programs write for a missing number, as null, and Infinity as a float."""
+        if name != "NaN":
+            return float(name)
+        if _NAN_NOTE not in self.notes:
+            self.notes.append(_NAN_NOTE)
+        return None
 
     def _convert(self, record: Any) -> Any:
         """Convert MongoDB Extended JSON in a record, and add a note for the first such record."""
@@ -134,10 +137,12 @@ class JsonReader:
 class _StreamParser:
     """Incrementally parses JSON values from chunks of text."""
 
-    def __init__(self, chunks: Iterator[str], name: str, convert: Callable[[Any], Any]) -> None:
+    def __init__(
+        self, chunks: Iterator[str], name: str, convert: Callable[[Any], Any], constant: Callable[[str], Any]
+    ) -> None:
         self._chunks, self._name, self._convert = chunks, name, convert
         self._decode: Callable[[str, int], tuple[Any, int]] = json.JSONDecoder(
-            parse_constant=_constant, parse_float=exact_json.parse_fraction
+            parse_constant=constant, parse_float=exact_json.parse_fraction
         ).raw_decode
         self._text, self._at = "", 0
         self._line = 1  # line number at the start of the buffer

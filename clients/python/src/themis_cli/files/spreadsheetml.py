@@ -10,13 +10,14 @@ import posixpath
 import re
 import zipfile
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import lru_cache
 from typing import IO, Any, Final, NamedTuple
 from urllib.parse import unquote
 from xml.etree.ElementTree import Element, iterparse
 
 from themis_cli.files.errors import FileError, import_optional
+from themis_cli.files.number_formats import is_duration, is_time_of_day
 
 __all__ = ["COLUMNS_MAX", "ROWS_MAX", "Cell", "Package", "Worksheet", "escape_xstring", "is_workbook"]
 
@@ -28,6 +29,9 @@ _ESCAPE: Final = re.compile(r"_x([0-9A-Fa-f]{4})_")
 _TO_ESCAPE: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]|_(?=x[0-9A-Fa-f]{4})")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,20}")
 _EPOCHS: Final = {False: datetime(1899, 12, 30), True: datetime(1904, 1, 1)}
+_DAY_MS: Final = 86_400_000
+_TIME_DAYS_MAX: Final = 366
+"""A smaller number that is shown as a time has no date: it is 14:30, or 24:00 for the end of a shift."""
 _LOCAL_DATES: Final = dict.fromkeys([*range(27, 32), 36, *range(50, 59)], "yyyy-mm-dd") | dict.fromkeys(
     range(32, 36), "h:mm:ss"
 )
@@ -35,7 +39,7 @@ _LOCAL_DATES: Final = dict.fromkeys([*range(27, 32), 36, *range(50, 59)], "yyyy-
 
 
 class Cell(NamedTuple):
-    """A value, None if there is none, and its number format."""
+    """A value, None if there is none, and its number format. A duration or a time of day is a timedelta."""
 
     value: Any
     format: str = "General"
@@ -91,6 +95,7 @@ class Package:
         self._strings = [_string(item) for item in self._elements(by_type.get("sharedStrings", ""), "si")]
         self._formats = self._number_formats(by_type.get("styles", ""))
         self._date_formats = {form for form in set(self._formats) if self._numbers.is_date_format(form)}
+        self._duration_formats = set(filter(is_duration, self._formats))
         core = self._elements("docprops/core.xml", "coreProperties")
         self.properties = {_local(child.tag): child.text for root in core for child in root}
 
@@ -163,10 +168,12 @@ class Package:
         if type_ != "n":
             return text
         number = int(text) if _INTEGER.fullmatch(text) else float(text)
-        if form not in self._date_formats:
+        if form not in self._date_formats and form not in self._duration_formats:
             return number
         try:
-            return self._dates.from_excel(number, self._epoch, timedelta=self._numbers.is_timedelta_format(form))
+            if form in self._duration_formats or (is_time_of_day(form) and number < _TIME_DAYS_MAX):
+                return timedelta(milliseconds=round(number * _DAY_MS))
+            return self._dates.from_excel(number, self._epoch)
         except (OverflowError, ValueError):  # out of range for a date, despite its format
             return number
 

@@ -10,7 +10,7 @@ from itertools import islice, pairwise, zip_longest
 from typing import Any, Final, Protocol, TypeVar
 
 from themis_cli.files.cells import CellClass
-from themis_cli.files.columns import Column, ColumnProfile, InvalidCell, detect_conventions, infer_column
+from themis_cli.files.columns import Column, ColumnHint, ColumnProfile, InvalidCell, detect_conventions, infer_column
 from themis_cli.files.errors import (
     Ambiguity,
     AmbiguityResolver,
@@ -48,6 +48,10 @@ class Sheet(Protocol):
         """All rows, empty ones included."""
         ...
 
+    def hint(self, index: int, first_row: int) -> ColumnHint:
+        """What is known about the cells of a 0-based column from a 1-based row on."""
+        ...
+
 
 class TableReader:
     """A `RowReader` for an untyped table. Raises AmbiguousInputError and FileError.
@@ -75,6 +79,8 @@ class TableReader:
         self._long_rows: list[int] = []
         self._split_rows: list[int] = []
         profiles = self._profile_columns()
+        for profile in profiles:
+            profile.hint = sheet.hint(profile.index, self._layout.first)
         self._inferred = self._resolve_ambiguities(lambda options: _infer_columns(profiles, options))
         if tail := self._total:
             self._skip_totals_row(tail)

@@ -1,5 +1,7 @@
 """Reads .xlsx workbooks as rows of string cells, using the displayed form where it carries more information.
 
+Text that merely looks like a number or a date is told apart from the real thing by a hint for its column.
+
 A workbook written by `themis export`, and not saved by another program since, is read by its cell types instead. The
 sheet is read once and held compressed in memory; it has at most about a million rows.
 """
@@ -9,17 +11,21 @@ from __future__ import annotations
 import math
 import re
 import zlib
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from datetime import date, datetime, timedelta
+from datetime import date, datetime, time, timedelta
 from itertools import islice
-from typing import Any, Final
+from typing import Any, Final, Literal, TypeAlias
 from unicodedata import normalize
 from xml.etree.ElementTree import ParseError
 
 import msgspec
 
+from themis_cli.files.cells import CellKind
+from themis_cli.files.columns import ColumnHint
 from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.number_formats import as_code, is_duration, shows_time
 from themis_cli.files.numbers import format_unambiguously
 from themis_cli.files.reader import RowReader, batched
 from themis_cli.files.records import TypedTableReader
@@ -38,7 +44,12 @@ SHEET: Final = "workbook, sheet "
 """What precedes the title of the sheet in the description of its reader."""
 
 _SAMPLE_ROWS: Final = 50
-_LEADING_ZEROS: Final = re.compile(r"0{2,}")
+_TEXT_FORMAT: Final = "@"
+_TRAILING_ZERO: Final = re.compile(r"\s*[0-9]+\.[0-9]*0\s*")
+_INFERRED: Final[frozenset[CellKind]] = frozenset(("number", "date", "boolean", "json"))
+
+_Origin: TypeAlias = Literal["value", "duration", "code", "declared text", "text"]
+"""What a cell is. A code, such as 01067 or the text 1.10, has digits that a number would lose."""
 
 
 def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
@@ -56,10 +67,10 @@ def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityR
                 return TypedTableReader(
                     description, lambda: ((number, document) for number, document in records), names
                 )
-            texts = _CompressedRows([_format_cell(cell) for cell in row] for row in rows)
+            table = _Sheet(description, rows, merged)
     except (ParseError, LookupError, ValueError, OverflowError) as error:
         raise FileError(f"{source.name} is a corrupt workbook: {error}") from None
-    return TableReader(_Sheet(description, texts, merged), source.name, options, resolve)
+    return TableReader(table, source.name, options, resolve)
 
 
 class _CompressedRows:
@@ -78,11 +89,38 @@ class _Sheet:
 
     is_grid = True
 
-    def __init__(self, description: str, texts: _CompressedRows, merged: list[tuple[int, int, int]]) -> None:
-        self.description, self._texts = description, texts
+    def __init__(self, description: str, rows: Iterable[list[Cell]], merged: list[tuple[int, int, int]]) -> None:
+        """`merged` is filled while the rows are read."""
+        self.description = description
+        self._last_rows = defaultdict[int, dict[_Origin, int]](dict)
+        """By column, the last row with each origin."""
+        self._texts = _CompressedRows(self._formatted(row, number) for number, row in enumerate(rows, start=1))
         self._merged: dict[int, list[tuple[int, int]]] = {}
         for index, first, last in merged:
             self._merged.setdefault(first, []).append((index, last))
+
+    def _formatted(self, row: list[Cell], number: int) -> list[str]:
+        texts = [""] * len(row)
+        for index, cell in enumerate(row):
+            if cell.value is not None and cell.value != "":
+                texts[index], origin = _format_cell(cell)
+                self._last_rows[index][origin] = number
+        return texts
+
+    def hint(self, index: int, first_row: int) -> ColumnHint:
+        def origins(last_rows: dict[_Origin, int]) -> set[_Origin]:
+            return {origin for origin, row in last_rows.items() if row >= first_row}
+
+        own = origins(self._last_rows.get(index, {}))
+        if "duration" in own:
+            return ColumnHint(notes=("durations are stored as seconds",))
+        if "value" in own:  # text among values was meant as one
+            return ColumnHint(frozenset(["number"] if "code" in own else []))
+        if "declared text" in own:
+            return ColumnHint(_INFERRED)
+        # Some programs write nothing but text, so that its type says nothing.
+        has_types = any(origins(column) & {"value", "duration"} for column in self._last_rows.values())
+        return ColumnHint(frozenset(["number"] if has_types or "code" in own else []))
 
     def rows(self) -> Iterator[list[str]]:
         below: dict[int, tuple[int, str]] = {}
@@ -138,31 +176,41 @@ def _records(names: list[str], rows: Iterator[list[Cell]]) -> Iterator[tuple[int
         yield number, document
 
 
-def _format_cell(cell: Cell) -> str:
-    value = cell.value
-    if value is None:
-        return ""
+def _format_cell(cell: Cell) -> tuple[str, _Origin]:
+    value, form = cell
     if isinstance(value, str):
         text = value if value.isascii() else normalize("NFC", value)
+        origin: _Origin = "declared text" if form == _TEXT_FORMAT else "text"
         # A leading apostrophe is literal in a workbook; escape it so that it survives unescaping.
-        return escape_formula(text) if text.startswith("'") else text
+        return escape_formula(text) if text[0] == "'" else text, "code" if _TRAILING_ZERO.fullmatch(text) else origin
     if isinstance(value, bool):
-        return "true" if value else "false"
+        return "true" if value else "false", "value"
     if isinstance(value, int | float):
-        return _format_number(value, cell.format)
+        code = as_code(int(value), form) if _is_integer(value) else None
+        return (_format_number(value), "value") if code is None else (code, "code")
+    if isinstance(value, timedelta):
+        return (
+            (_format_number(value.total_seconds()), "duration") if is_duration(form) else (_format_time(value), "value")
+        )
     if isinstance(value, datetime):
-        return _format_datetime(value, has_time="h" in cell.format.lower())
-    return value.isoformat() if isinstance(value, date) else str(value)
+        return _format_datetime(value, has_time=shows_time(form)), "value"
+    return value.isoformat() if isinstance(value, date | time) else str(value), "value"
 
 
-def _format_number(value: float, form: str) -> str:
+def _is_integer(value: float) -> bool:
+    return isinstance(value, int) or (value.is_integer() and abs(value) < 1 << 63)
+
+
+def _format_number(value: float) -> str:
     if not math.isfinite(value):
         return "#NUM!"
-    if isinstance(value, int) or (value.is_integer() and abs(value) < 1 << 63):
-        text = str(int(value))
-        # Keep the leading zeros that the format displays, as for a postal code stored as a number.
-        return text.zfill(len(form)) if _LEADING_ZEROS.fullmatch(form) else text
-    return format_unambiguously(value)
+    return str(int(value)) if _is_integer(value) else format_unambiguously(value)
+
+
+def _format_time(value: timedelta) -> str:
+    """Like `time.isoformat`, also for 24:00 and beyond, and for a negative difference."""
+    hours, rest = divmod(abs(value), timedelta(hours=1))
+    return f"{'-' if value.days < 0 else ''}{hours:02}{str(rest).removeprefix('0')}"
 
 
 def _format_datetime(value: datetime, *, has_time: bool) -> str:
