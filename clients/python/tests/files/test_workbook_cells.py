@@ -25,6 +25,8 @@ COLUMNS: dict[str, tuple[str, list[Any], list[Any] | None]] = {
     "number": ("General", [1.1, 1.234], None),
     "text": ("General", ["1.10", "1.9"], None),
     "digits": ("General", ["12", "1,500"], None),
+    "amount": ("General", ["19.90", "1,019.90"], [19.9, 1019.9]),
+    "price": ("General", ["$5", "$7.50"], [5, 7.5]),
     "forced text": ("General", [1.9, "1.10"], ["1.9", "1.10"]),
     "stray text": ("General", [7, "12"], [7, 12]),
     "declared": ("@", ["10.11.12", "10.11.13"], None),

@@ -26,7 +26,7 @@ from themis_cli.files.columns import ColumnHint
 from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
 from themis_cli.files.import_options import ImportOptions
 from themis_cli.files.number_formats import as_code, is_duration, shows_time
-from themis_cli.files.numbers import format_unambiguously
+from themis_cli.files.numbers import detect_format, format_unambiguously
 from themis_cli.files.reader import RowReader, batched
 from themis_cli.files.records import TypedTableReader
 from themis_cli.files.source import InputFile
@@ -45,11 +45,15 @@ SHEET: Final = "workbook, sheet "
 
 _SAMPLE_ROWS: Final = 50
 _TEXT_FORMAT: Final = "@"
-_TRAILING_ZERO: Final = re.compile(r"\s*[0-9]+\.[0-9]*0\s*")
+_TRAILING_ZERO: Final = re.compile(r"[0-9]+\.[0-9]*0")
+_BARE_DIGITS: Final = re.compile(r"[+-]?[0-9]+(?:[.,][0-9]+)?(?:[eE][+-]?[0-9]+)?")
 _INFERRED: Final[frozenset[CellKind]] = frozenset(("number", "date", "boolean", "json"))
 
-_Origin: TypeAlias = Literal["value", "duration", "code", "declared text", "text"]
-"""What a cell is. A code, such as 01067 or the text 1.10, has digits that a number would lose."""
+_Origin: TypeAlias = Literal["value", "duration", "code", "declared text", "amount", "text"]
+"""What a cell is. A code, such as 01067 or the text 1.10, has digits that a number would lose.
+
+An amount is text that a spreadsheet has failed to parse, such as 1.000,25 or $5.
+"""
 
 
 def open_workbook(source: InputFile, options: ImportOptions, resolve: AmbiguityResolver) -> RowReader:
@@ -114,6 +118,8 @@ class _Sheet:
         own = origins(self._last_rows.get(index, {}))
         if "duration" in own:
             return ColumnHint(notes=("durations are stored as seconds",))
+        if "amount" in own:
+            return ColumnHint()
         if "value" in own:  # text among values was meant as one
             return ColumnHint(frozenset(["number"] if "code" in own else []))
         if "declared text" in own:
@@ -180,9 +186,8 @@ def _format_cell(cell: Cell) -> tuple[str, _Origin]:
     value, form = cell
     if isinstance(value, str):
         text = value if value.isascii() else normalize("NFC", value)
-        origin: _Origin = "declared text" if form == _TEXT_FORMAT else "text"
         # A leading apostrophe is literal in a workbook; escape it so that it survives unescaping.
-        return escape_formula(text) if text[0] == "'" else text, "code" if _TRAILING_ZERO.fullmatch(text) else origin
+        return escape_formula(text) if text[0] == "'" else text, _origin_of(text.strip(), form)
     if isinstance(value, bool):
         return "true" if value else "false", "value"
     if isinstance(value, int | float):
@@ -195,6 +200,14 @@ def _format_cell(cell: Cell) -> tuple[str, _Origin]:
     if isinstance(value, datetime):
         return _format_datetime(value, has_time=shows_time(form)), "value"
     return value.isoformat() if isinstance(value, date | time) else str(value), "value"
+
+
+def _origin_of(text: str, form: str) -> _Origin:
+    if _TRAILING_ZERO.fullmatch(text):
+        return "code"
+    if form == _TEXT_FORMAT:
+        return "declared text"
+    return "amount" if not _BARE_DIGITS.fullmatch(text) and detect_format(text) is not None else "text"
 
 
 def _is_integer(value: float) -> bool:
