@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from uuid import uuid4
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 import themis
 from server.tests.process import Fleet
 from themis import ForeignKeyDefinition, SchemaViolation
+from themis_cli.main import main
 
 pytestmark = [pytest.mark.core, pytest.mark.slow]
 
@@ -78,6 +80,16 @@ def test_every_write_refuses_a_vector_of_another_length(db, constraint):
         assert chunks.vector_search(GOOD, 1, attribute="v")[0].doc["v"] == GOOD, name
 
 
+def test_an_import_rejects_those_rows(db, endpoint, tmp_path):
+    db.collection("chunks").create_index("v", **INDEX)
+    rows = [{"_key": f"c{n}", "v": [1] if n == 1 else GOOD, "text": "word " * 10} for n in range(3)]
+    (path := tmp_path / "chunks.jsonl").write_text("\n".join(map(json.dumps, rows)))
+    rejects = tmp_path / "rejects.jsonl"
+    main(["import", str(path), "-c", "chunks", "--rejects", str(rejects), "--url", f"{endpoint}/{db.namespace}"])
+    assert "has 1 number, but the vector index v needs 3" in json.loads(rejects.read_text())["reason"]
+    assert db.collection("chunks").count() == 2
+
+
 def test_only_null_and_arrays_of_as_many_numbers_are_admitted(db):
     chunks = db.collection("chunks")
     chunks.create_index("v", **INDEX)
@@ -121,3 +133,17 @@ def test_an_older_unusable_vector_does_not_block_the_delete_of_its_parent(db):
 
     db.admin.truncate_collection("chunks")
     assert db.admin.get_index("chunks", "v").error is None
+
+
+def test_a_schema_file_that_adds_the_index_reports_them_too(db, endpoint, tmp_path, capsys):
+    db.collection("chunks").put("short", {"v": [1]})
+    index = {"name": "v", "fields": ["v"], **INDEX}
+    (path := tmp_path / "schema.json").write_text(
+        json.dumps({"collections": {"chunks": {"model": "document", "indexes": [index]}}})
+    )
+    apply = ["schema", "apply", str(path), "--url", f"{endpoint}/{db.namespace}"]
+    assert main(apply) == 1
+    assert "that of short has 1 number" in capsys.readouterr().err
+    db.collection("chunks").delete("short")
+    assert main(apply) == 0
+    assert db.admin.get_index("chunks", "v").state == "ready"

@@ -37,7 +37,6 @@ class PieceIngestion:
             collection.id,
             schema.encoded if schema is not None and schema.is_enforced else None,
             schema is not None and schema.is_edge_schema,
-            collection.vectors,
             self._check_document,
             writes.commands.limits.document_bytes_max,
             writes.commands.now_ms(),

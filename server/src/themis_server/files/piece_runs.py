@@ -22,7 +22,6 @@ from themis_server.errors import ThemisServerError
 from themis_server.files.messages import PieceRow
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.loading.entity_runs import ShardRun, write_runs
-from themis_server.indexes.vector.admission import VectorAttribute
 from themis_server.security.data_files import open_file
 from themis_server.security.data_keys import THROWAWAY, DataKeys
 from themis_server.storage.placement import placement_hashes
@@ -51,7 +50,6 @@ class Piece(NamedTuple):
     collection: int
     schema: bytes | None
     has_edges: bool
-    vectors: tuple[VectorAttribute, ...]
     check_document: Callable[[bytes], None]
     bytes_max: int
     now_ms: int
@@ -79,7 +77,7 @@ def _creations(piece: Piece) -> dict[int, Write]:
             continue
         if key.uuid not in seen and _is_storable(document, piece):
             put = conformed(Write(WriteOp.PUT, piece.collection, uuid_to_bytes(key.uuid), document, name=key.name))
-            if put is not None and not any([vector.problem(put.document) for vector in piece.vectors]):
+            if put is not None:
                 writes[at] = with_normalized_ends(put)
         seen.add(key.uuid)
     return writes
