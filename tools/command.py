@@ -323,7 +323,8 @@ def _client(arguments: Sequence[str]) -> int:
     except bootstrap.BootstrapError as error:
         print(f"\n{error}", file=sys.stderr)
         return 1
-    if "THEMIS_ENDPOINT" not in os.environ and not any(argument.startswith("--url") for argument in arguments):
+    is_given = any(argument.startswith(("--url", "--endpoint")) for argument in arguments)
+    if not is_given and os.environ.keys().isdisjoint(("THEMIS_URL", "THEMIS_ENDPOINT")):
         for name, value in address.settings().items():
             os.environ.setdefault(name, value)
     return _become([str(tree.VENV / "bin" / "themis"), *arguments])

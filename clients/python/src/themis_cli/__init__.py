@@ -1,4 +1,4 @@
-"""The `themis` command. It is installed with the SDK, which never imports it. It is no public API.
+"""The `themis` command. It is installed with the SDK, which never imports it. Only `migrations` has a public API.
 
 `main` dispatches to the subcommands: `shell`, `schema`, `migrations`, `assistants` and the modules named `*_command`.
 Import and export are built on `files`, and the copy of a whole database on `databases`. All share the connection

@@ -11,9 +11,12 @@ from typing import Any
 import msgspec
 import pytest
 
+import themis
 from clients.python.tests.schema.project import Project, project, server, until
 from clients.python.tests.schema.random_schemas import assert_matches, random_files
 from themis import EdgeDefinition, ForeignKeyDefinition
+from themis_cli.main import main
+from themis_cli.migrations import SchemaError, migrate
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.file_plan import FilePlan
 from tools.matrices import is_sampled, seeds
@@ -177,6 +180,34 @@ def test_any_schema_can_be_changed_into_any_other(project: Project, server: str,
         assert_matches(project.db, file)
         assert plan(file).steps == []
         project.schema("diff", project.run("schema", "dump"), "--check")
+
+
+def test_a_program_shares_its_migrations_with_the_command(project: Project, endpoint: str) -> None:
+    project.write("1_tables.yaml", TABLES)
+    project.write("2_fill.aql", insert("a"))
+    with themis.connect(endpoint, namespace=project.db.namespace, consistency="eventual") as db:
+        assert migrate(db, project.root) == ["1_tables.yaml", "2_fill.aql"]
+        assert migrate(db.client, str(project.root)) == []
+        assert "Applying" not in project.migrate()
+        project.write("3_wrong.aql", "INSERT {} INTO INTO")
+        with pytest.raises(SchemaError, match=r"3_wrong\.aql:1:"):
+            migrate(db, project.root)
+    assert project.log() == ["a"]
+
+
+def test_a_url_names_the_namespace_as_for_connect(
+    project: Project, endpoint: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    project.db.collection("log").put("a", {})
+    url, count = f"{endpoint}/{project.db.namespace}", ["shell", "-c", "RETURN LENGTH(log)"]
+    assert main([*count, "--endpoint", url]) == 0
+    monkeypatch.setenv("THEMIS_URL", url)
+    assert main(count) == 0
+    monkeypatch.setenv("THEMIS_URL", f"{endpoint}/other")
+    assert main([*count, "--namespace", project.db.namespace]) == 0
+    assert capsys.readouterr().out.split() == ["1"] * 3
+    assert main([*count, "--url", url.replace("//", "//ann:secret@")]) != 0
+    assert "secret" not in "".join(capsys.readouterr())
 
 
 def test_migrations_run_once_and_in_numerical_order(project: Project) -> None:

@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 
 from themis_server.cli.admin import main
+from themis_server.cli.admin.address import default_urls
+from themis_server.cli.admin.parser import _parser
 from themis_server.security.certificates import issue_client, issue_node, make_ca
 
 pytestmark = pytest.mark.medium
@@ -83,3 +85,33 @@ def test_files_that_cannot_be_used_are_named(node: str, tmp_path: Path, capsys: 
     assert capsys.readouterr().err == "themis-admin: --ca: absent.pem cannot be read: No such file or directory\n"
     assert main(["nodes", "--endpoint", node, "--ca", ca, "--cert", certificate, "--key", key]) == 1
     assert f"--key: {key} is not the key of the first certificate in {certificate} (--cert)" in capsys.readouterr().err
+
+
+def test_the_address_is_given_as_for_themis(
+    node: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    for variable, file in (("CA", "ca.pem"), ("CERT", "operator.pem"), ("KEY", "operator-key.pem")):
+        monkeypatch.setenv(f"THEMIS_{variable}", str(tmp_path / file))
+    monkeypatch.delenv("THEMIS_ENDPOINT", raising=False)
+    monkeypatch.setenv("THEMIS_URL", f"{node.replace('//', '//ann:secret@')}/shop")
+    assert main(["nodes"]) == 0
+    monkeypatch.setenv("THEMIS_ENDPOINT", node)
+    assert main(["nodes"]) == 0
+
+    monkeypatch.setenv("THEMIS_ENDPOINT", "https://other.invalid")
+    assert main(["nodes"]) == 1
+    refusal = capsys.readouterr().err
+    assert "unset one, or pass --url" in refusal
+    assert "secret" not in refusal
+    assert main(["nodes", "--url", node]) == 0
+
+
+def test_the_endpoint_of_a_shard_is_not_the_address_of_the_cluster() -> None:
+    options = _parser().parse_args(["add-shard", "--shard-id=shard_009", "--endpoint=b:8080", "--url=http://a:8080"])
+    assert (options.url, options.node_address) == (["http://a:8080"], "b:8080")
+
+
+def test_a_list_of_hosts_shares_its_scheme(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("THEMIS_ENDPOINT", raising=False)
+    monkeypatch.setenv("THEMIS_URL", "https://ann:se,cret@db1:8080, db2:8080/shop")
+    assert default_urls(None) == ["https://db1:8080", "https://db2:8080/shop"]

@@ -10,22 +10,19 @@ from typing import Final
 
 from themis import ThemisClient
 from themis_cli.flags import add_connection_flags
-from themis_cli.migrations.aql_runner import AqlRunner, Resolution
+from themis_cli.migrations.aql_runner import Resolution
 from themis_cli.migrations.directory import Migration, read_directory
 from themis_cli.migrations.history import History, Record
 from themis_cli.migrations.lease import Lease
+from themis_cli.migrations.runner import LEASE_S, run_pending
 from themis_cli.schema.command import DIFFERS, add_allow_drop_flag, report, run_with_client
 from themis_cli.schema.errors import SchemaError
-from themis_cli.schema.file_format import SchemaFile
-from themis_cli.schema.file_plan import apply_file
 
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
 DESCRIPTION: Final = """\
 Run the numbered schema and AQL files of a directory, in order and once each. Of several runs that start together, one
 does the work and the others wait for it."""
-
-_LEASE_S: Final = 30
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
@@ -38,8 +35,8 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--lease",
         metavar="SECONDS",
         type=_seconds,
-        default=_LEASE_S,
-        help=f"how long others wait if this run dies (default: {_LEASE_S})",
+        default=LEASE_S,
+        help=f"how long others wait if this run dies (default: {LEASE_S})",
     )
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument(
@@ -77,20 +74,15 @@ def _migrate(client: ThemisClient, options: argparse.Namespace) -> int:
             raise SchemaError(f"{options.directory} has no file with the number {number}")
     if options.check:
         return _check(client, migrations)
-    history = History(client)
     if options.mark_applied is not None:
         with Lease(client, options.lease, report):
             History(client).save(Record.applied(by_number[options.mark_applied]))
         report(f"{by_number[options.mark_applied].path} is recorded as applied. Nothing was run.")
         return 0
-    # An older deployment may restart while a newer one migrates, and must not wait for it.
-    if not history.has_applied(migrations):
-        with Lease(client, options.lease, report) as lease:
-            history = History(client)
-            _run_pending(client, history, history.pending(migrations), lease, options)
-    for number in sorted(history.records.keys() - by_number.keys()):
-        report(f"Note: {history.records[number].file} has run, but is not in {options.directory}.")
-    report(f"The namespace {client.namespace} is up to date.")
+    resolutions: dict[int | None, Resolution] = {options.retry: "retry", options.skip_statement: "skip"}
+    run_pending(
+        client, migrations, report, allow_drop=options.allow_drop, lease_s=options.lease, resolutions=resolutions
+    )
     return 0
 
 
@@ -100,25 +92,3 @@ def _check(client: ThemisClient, migrations: Sequence[Migration]) -> int:
     for migration in pending:
         report(f"{'unfinished' if migration.number in history.records else 'pending'}: {migration.path}")
     return DIFFERS if pending else 0
-
-
-def _run_pending(
-    client: ThemisClient, history: History, pending: Sequence[Migration], lease: Lease, options: argparse.Namespace
-) -> None:
-    def announce(step: str) -> None:
-        report(step)
-        lease.renew()  # a run that was suspended must not go on with an outdated plan
-
-    resolutions: dict[int | None, Resolution] = {options.retry: "retry", options.skip_statement: "skip"}
-    # All files are parsed before the first one runs.
-    parsed = [
-        AqlRunner(client, history, one, announce) if one.is_aql else SchemaFile(str(one.path), one.text)
-        for one in pending
-    ]
-    for migration, work in zip(pending, parsed, strict=True):
-        announce(f"Applying {migration.path}")
-        if isinstance(work, AqlRunner):
-            work.run(resolutions.get(migration.number))
-        else:
-            apply_file(client, work, announce, is_partial=True, allow_drop=options.allow_drop)
-            history.save(Record.applied(migration))

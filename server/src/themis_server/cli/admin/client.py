@@ -18,7 +18,7 @@ import httpx
 from themis_server.cli.http_client import cause_of, http_client
 from themis_server.security.pem import PemFile, TlsFilesError, load_authorities, load_pair
 
-__all__ = ["AdminError", "Client", "NotFoundError", "ResponseError", "TlsFiles", "UnreachableError"]
+__all__ = ["AdminError", "Client", "NotFoundError", "ResponseError", "TlsFiles", "UnreachableError", "parse_endpoint"]
 
 _STREAM_TIMEOUT_S: Final = 60.0
 _NOT_SERVING: Final = ("not_ready", "shutting_down")
@@ -78,7 +78,7 @@ class Client:
             raise AdminError("THEMIS_TOKEN must be a single token, without spaces or line breaks")
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
         self.has_token = bool(token)
-        self._endpoints = [_parse_endpoint(endpoint) for endpoint in endpoints]
+        self._endpoints = [parse_endpoint(endpoint) for endpoint in endpoints]
         self._timeout_s = timeout_s
         self._has_certificate = tls.certificate is not None
         self._context: ssl.SSLContext | None = None
@@ -230,7 +230,8 @@ def _ssl_context(tls: TlsFiles) -> ssl.SSLContext:
     return context
 
 
-def _parse_endpoint(endpoint: str) -> httpx.URL:
+def parse_endpoint(endpoint: str) -> httpx.URL:
+    """Return the scheme, the host and the port of a URL; raises `AdminError`."""
     with suppress(ValueError, httpx.InvalidURL):
         parts = urlsplit(endpoint if "://" in endpoint else f"http://{endpoint}")
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:

@@ -29,6 +29,7 @@ from themis_server.cli.admin import (
     resharding,
     trust,
 )
+from themis_server.cli.admin.address import DEFAULT_URL, default_urls
 from themis_server.cli.admin.backup_choice import GAP_MAX_S
 from themis_server.cli.admin.backup_keys import add_key_flags, with_remedy
 from themis_server.cli.admin.client import AdminError, Client, TlsFiles
@@ -41,7 +42,6 @@ __all__ = ["main"]
 
 _EXIT_FAILURE: Final = 1
 _EXIT_INTERRUPTED: Final = 130
-_DEFAULT_ENDPOINT: Final = "http://127.0.0.1:8080"
 _DAY_S: Final = 86_400
 _TTL_S: Final = range(60, 30 * _DAY_S + 1)
 """Allowed lifetimes of a join token (spec/openapi.yaml)."""
@@ -58,7 +58,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         offline: Callable[[argparse.Namespace], int] | None = getattr(options, "offline", None)
         if offline is not None:
             return offline(options)
-        endpoints = options.endpoint or _endpoints(getattr(options, "node_address", None))
+        endpoints = options.url or default_urls(getattr(options, "node_address", None))
         if options.verb is None:  # `trust` has no CA to connect with yet
             return trust.trust(endpoints, options)
         tls = TlsFiles(options.ca, options.cert, options.key)
@@ -76,7 +76,7 @@ def _parser() -> argparse.ArgumentParser:
     parser: argparse.ArgumentParser = StrictParser(
         prog="themis-admin",
         description="Administer a ThemisDB cluster.",
-        epilog=f"Connects to --endpoint, else THEMIS_ENDPOINT, else {_DEFAULT_ENDPOINT}, with THEMIS_TOKEN if set.",
+        epilog=f"Connects to --url, else THEMIS_URL or THEMIS_ENDPOINT, else {DEFAULT_URL}, with any THEMIS_TOKEN.",
         allow_abbrev=False,
     )
     commands = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
@@ -175,13 +175,6 @@ def _from_environment(variable: str) -> str:
     return strip_quotes(os.environ.get(variable, ""))
 
 
-def _endpoints(node_address: str | None) -> list[str]:
-    """Return where the cluster is: at THEMIS_ENDPOINT, else at the node that the command names by its address."""
-    fallback = node_address if node_address and ":" in node_address else _DEFAULT_ENDPOINT
-    listed = (strip_quotes(url) for url in _from_environment("THEMIS_ENDPOINT").split(","))
-    return [url for url in listed if url] or [fallback]
-
-
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
 
 
@@ -195,14 +188,15 @@ def _add_api_command(
             "--endpoint",
             metavar="NODE",
             dest="node_address",
-            help="the shard's node: HOST:PORT, URL or node id (without THEMIS_ENDPOINT it also finds the cluster)",
+            help="the shard's node: HOST:PORT, URL or node id (without another URL it also finds the cluster)",
         )
         command.add_argument("--datacenter", metavar="NAME", help="the node's datacenter, or where to choose a node")
-        command.set_defaults(endpoint=None)
-    else:
-        command.add_argument(
-            "--endpoint", metavar="URL", action="append", help="node URL; repeatable, the first one that serves is used"
-        )
+    command.add_argument(
+        *(["--url"] if places else ["--url", "--endpoint"]),
+        metavar="URL",
+        action="append",
+        help="node URL; repeatable, the first one that serves is used",
+    )
     for flag, what in (
         ("ca", "CA of the nodes' HTTPS certificates"),
         ("cert", "client certificate"),

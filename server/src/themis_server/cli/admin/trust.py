@@ -27,7 +27,7 @@ def parse_fingerprint(text: str) -> str:
 def trust(endpoints: list[str], options: argparse.Namespace) -> int:
     """Save the CA, and check that the node's certificate is from it."""
     if plain := [endpoint for endpoint in endpoints if not endpoint.startswith("https://")]:
-        raise AdminError(f"{plain[0]} is not an https URL; give the node's with --endpoint or THEMIS_ENDPOINT")
+        raise AdminError(f"{plain[0]} is not an https URL; give the node's with --url or THEMIS_URL")
     # The fingerprint vouches for the response, so the connection need not; it carries no credentials.
     unverified = Client(endpoints, TlsFiles(verifies=False), options.request_timeout)
     try:
