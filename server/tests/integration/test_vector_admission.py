@@ -137,9 +137,9 @@ def test_an_older_unusable_vector_does_not_block_the_delete_of_its_parent(db):
 
 def test_a_schema_file_that_adds_the_index_reports_them_too(db, endpoint, tmp_path, capsys):
     db.collection("chunks").put("short", {"v": [1]})
-    index = {"name": "v", "fields": ["v"], **INDEX}
+    index = {"fields": ["v"], **INDEX}
     (path := tmp_path / "schema.json").write_text(
-        json.dumps({"collections": {"chunks": {"model": "document", "indexes": [index]}}})
+        json.dumps({"collections": {"chunks": {"model": "document", "indexes": {"v": index}}}})
     )
     apply = ["schema", "apply", str(path), "--url", f"{endpoint}/{db.namespace}"]
     assert main(apply) == 1
