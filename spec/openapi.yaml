@@ -1642,6 +1642,38 @@ paths:
                     sound: true
                     nodes: [{node_id: node-1, replicas: 8, documents: 336776, entries: 336776, lacking: 0, surplus: 0, urns: []}]
                     missing: []
+  /namespaces/{namespace}/collections/{collection}/delete-preview:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/Collection'
+    post:
+      operationId: previewDelete
+      tags: [Catalogue]
+      summary: Count the documents that a delete would reach through foreign keys.
+      description: It writes nothing, and follows at most 20,000 references. Writes can change the counts at any time.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, rate_limited]
+      requestBody:
+        description: The documents to delete.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DeletePreviewRequest'}
+            examples:
+              one:
+                value: {keys: [JFK]}
+      responses:
+        '200':
+          description: What would happen to other documents.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeletePreview'}
+              examples:
+                flights:
+                  value: {effects: [{collection: flights, on_delete: cascade, documents: 1205}], is_complete: true}
   /namespaces/{namespace}/collections/{collection}/fields:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -2569,7 +2601,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: save_query
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, saved_query_limit, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, saved_query_limit, precondition_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -3509,6 +3541,42 @@ paths:
                     extra:
                       warnings: []
                       stats: {writes_executed: 0, writes_ignored: 0, documents_scanned: 336776, documents_looked_up: 0, execution_time_s: 0.41, memory_bytes_max: 9437184}
+  /query/settle:
+    post:
+      operationId: settleQuery
+      tags: [Queries]
+      summary: Learn what a query has written, after its response was lost.
+      description: |
+        Send the namespace, text, parameters and `Idempotency-Key` of the `queryAql` request. Unlike a retry, this never
+        runs the query. If it has not committed, it is aborted: neither it nor a retry under its key will ever write.
+        Ask within the lifetime of the key, which is a day by default.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: query
+      x-themis-access: {role: writer, scope: namespace}
+      x-themis-errors: [$every, $body, $write, query_limit, integer_out_of_range, namespace_not_found, rate_limited, quota_exceeded]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: The query, as it was sent. Its options do not matter.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueryRequest'}
+            examples:
+              remove:
+                value: {namespace: mail, query: FOR m IN mails REMOVE m IN mails}
+      responses:
+        '200':
+          description: Its outcome.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SettledQuery'}
+              examples:
+                committed:
+                  value: {state: committed, writes_executed: 8000, writes_cascaded: 0}
   /query/cursor/{cursor}:
     parameters:
       - $ref: '#/components/parameters/QueryCursor'
@@ -3704,7 +3772,7 @@ paths:
       operationId: listDetachedQueries
       tags: [Queries]
       summary: List the running and recently finished detached queries.
-      description: Covers all responding nodes; `missing` lists the others.
+      description: A query stays listed for an hour after its end, also if its node restarts. `missing` lists the nodes that did not respond.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -3889,6 +3957,83 @@ paths:
               examples:
                 people:
                   value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: people.csv, expires_at: '2026-11-23T08:16:31.004Z', notes: []}
+  /query/detached/{query_id}/exports:
+    parameters:
+      - $ref: '#/components/parameters/QueryId'
+    post:
+      operationId: exportDetachedQuery
+      tags: [Files]
+      summary: Create a download URL for the rows of a detached query that has succeeded.
+      description: Only for the user who started it. The query is not run again. The URL is like that of `createExport`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, not_ready, node_unreachable, too_many_requests, query_not_found, query_rows_unavailable]
+      requestBody:
+        description: The format of the file.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CollectionExportRequest'}
+            examples:
+              people:
+                value: {format: csv}
+      responses:
+        '201':
+          description: The download URL.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileExport'}
+              examples:
+                people:
+                  value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: export.csv, query_id: detached-7f3a9c01, expires_at: '2026-11-23T08:16:31.004Z'}
+  /exports/{export_id}:
+    parameters:
+      - name: export_id
+        in: path
+        description: The id of the export, as received with its URL.
+        required: true
+        schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9_][A-Za-z0-9._-]*$'}
+        example: export-5d41402abc4b2a76
+    get:
+      operationId: getExport
+      tags: [Files]
+      summary: Get the progress of a download, or why it failed.
+      description: Only for the user who created the export, on the node that did. The node remembers its last 1,000 finished exports.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, export_not_found]
+      responses:
+        '200':
+          description: Its status.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExportStatus'}
+              examples:
+                failed:
+                  value: {export_id: export-5d41402abc4b2a76, state: failed, bytes_sent: 1048576, error: 'the query failed: division by zero'}
+    delete:
+      operationId: cancelExport
+      tags: [Files]
+      summary: Cancel an export.
+      description: Its URL ends, and a download that is under way is aborted. A finished export stays as it is.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, export_not_found]
+      responses:
+        '200':
+          description: Its status.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExportStatus'}
+              examples:
+                failed:
+                  value: {export_id: export-5d41402abc4b2a76, state: failed, bytes_sent: 1048576, error: 'the query failed: division by zero'}
   /query/exports/{ticket}:
     get:
       operationId: downloadExport
@@ -3896,7 +4041,7 @@ paths:
       summary: Download the rows of a query or a collection, once.
       description: |
         Rows are streamed with chunked encoding, which needs HTTP/1.1. If the query fails, the connection is aborted before
-        the last chunk and the node logs `export.failed`. CSV output starts only after the last row, when all columns are
+        the last chunk, and `getExport` says why. CSV output starts only after the last row, when all columns are
         known. HEAD does not consume the URL.
       x-themis-routing: any
       x-themis-idempotent: false
@@ -7989,6 +8134,36 @@ components:
           type: array
           description: The indexes, in creation order.
           items: {$ref: '#/components/schemas/Index'}
+    DeletePreviewRequest:
+      type: object
+      description: Documents of one collection.
+      additionalProperties: false
+      required: [keys]
+      properties:
+        keys:
+          type: array
+          description: Their keys. One that no document has is ignored.
+          minItems: 1
+          maxItems: 1000
+          items: {type: string, description: A key.}
+    DeletePreview:
+      type: object
+      description: The effects of a delete on other documents.
+      required: [effects, is_complete]
+      properties:
+        effects:
+          type: array
+          description: One for each collection and action.
+          items: {$ref: '#/components/schemas/DeleteEffect'}
+        is_complete: {type: boolean, description: 'False if it stopped at its limit, so that the counts are lower bounds.'}
+    DeleteEffect:
+      type: object
+      description: The children in one collection that share a fate.
+      required: [collection, on_delete, documents]
+      properties:
+        collection: {description: Their collection., $ref: '#/components/schemas/Name'}
+        on_delete: {description: Whether they are deleted or changed or prevent the delete., $ref: '#/components/schemas/OnDelete'}
+        documents: {description: How many there are; for `restrict` a lower bound., $ref: '#/components/schemas/Count'}
     SampledField:
       type: object
       description: A field that some documents have.
@@ -8000,6 +8175,7 @@ components:
           type: object
           description: 'How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`.'
           additionalProperties: {}
+        times: {description: 'How many have it as a string that is an ISO 8601 date or time; absent if none.', $ref: '#/components/schemas/Count'}
         names:
           type: array
           description: |
@@ -8342,6 +8518,7 @@ components:
         title: {type: string, minLength: 1, maxLength: 200, description: 'Its display title. Default: its name.'}
         params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
         view: {description: 'Its preferred view. Default: a table.', $ref: '#/components/schemas/QueryView'}
+        if_version: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'Fail with precondition_failed unless the saved query has this `version`; 0 requires that there is none.'}
     SavedQuery:
       type: object
       description: A saved query.
@@ -8353,6 +8530,7 @@ components:
         params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
         view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
+        version: {description: It grows with every save., $ref: '#/components/schemas/Version'}
     SavedQueryRows:
       type: object
       description: The result of a saved query.
@@ -8402,11 +8580,24 @@ components:
         path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
         url: {type: string, description: "The full URL, with that node's endpoint.", x-themis-secret: true}
         file_name: {type: string, description: The download's file name.}
+        export_id: {type: string, description: The id for `getExport` and `cancelExport`.}
         query_id: {description: 'The id of the query, by which it is listed and stopped.', $ref: '#/components/schemas/QueryIdText'}
         expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
+    ExportStatus:
+      type: object
+      description: The progress or the outcome of an export.
+      required: [export_id, state, bytes_sent]
+      properties:
+        export_id: {type: string, description: Its id.}
+        state:
+          type: string
+          enum: [waiting, running, succeeded, failed, canceled]
+          description: '`waiting`: its URL has not been fetched yet.'
+        bytes_sent: {description: How much of the file has been sent., $ref: '#/components/schemas/Count'}
+        error: {type: string, description: Why it failed.}
     CollectionExportRequest:
       type: object
-      description: The options of a collection export.
+      description: The format of an export of stored rows.
       additionalProperties: false
       properties:
         format: {description: 'The format of the file. Default: ndjson.', $ref: '#/components/schemas/ExportFormat'}
@@ -8421,6 +8612,7 @@ components:
         path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
         url: {type: string, description: "The full URL, with that node's endpoint.", x-themis-secret: true}
         file_name: {type: string, description: The download's file name.}
+        export_id: {type: string, description: The id for `getExport` and `cancelExport`.}
         expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
         notes: {type: array, items: {type: string, description: A sentence.}, description: What an import of the file would not restore.}
     ImportToCreate:
@@ -9285,6 +9477,7 @@ components:
       required: [writes_executed, writes_ignored, documents_scanned, documents_looked_up, execution_time_s, memory_bytes_max]
       properties:
         writes_executed: {description: How many documents it wrote., $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: 'How many other documents its foreign keys deleted or changed. Absent if none, in an open transaction, and if it wrote in batches.', $ref: '#/components/schemas/Count'}
         writes_ignored: {description: 'How many writes it skipped, as its options allow.', $ref: '#/components/schemas/Count'}
         documents_scanned: {description: How many documents it read in scans., $ref: '#/components/schemas/Count'}
         documents_looked_up: {description: How many documents it read by their keys., $ref: '#/components/schemas/Count'}
@@ -9492,12 +9685,24 @@ components:
             before it recorded an outcome. In both states the counts are lower bounds.
         documents_read: {description: How many documents it has read; an estimate until it has succeeded., $ref: '#/components/schemas/Count'}
         writes_executed: {description: How many documents it has written., $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: 'As in `QueryStats`, once it has succeeded.', $ref: '#/components/schemas/Count'}
         rows: {description: How many rows it has produced., $ref: '#/components/schemas/Count'}
         warnings:
           type: array
           description: Its warnings.
           items: {$ref: '#/components/schemas/QueryWarning'}
         error: {description: Why it has not succeeded., $ref: '#/components/schemas/ItemError'}
+    SettledQuery:
+      type: object
+      description: What became of a query with an idempotency key.
+      required: [state, writes_executed, writes_cascaded]
+      properties:
+        state:
+          type: string
+          enum: [committed, aborted, unknown]
+          description: '`unknown`: it writes in batches, has begun, and has recorded no end. It may still be running.'
+        writes_executed: {description: How many documents it wrote. Only a query with `in_batches` can abort after some., $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: How many other documents its foreign keys deleted or changed., $ref: '#/components/schemas/Count'}
     DetachedQueryList:
       type: object
       description: Detached queries of several nodes.

@@ -43,6 +43,7 @@ def test_every_error_code_can_be_met(spec: Spec) -> None:
         assert entry.operations, entry.code
 
 
+_WRITING_QUERIES = ("queryAql", "startQuery", "settleQuery")
 _OF_AGENTS = ("writeLines", "writeLinesV1")
 """A protocol of others, which has no such key."""
 _OF_RESHARDING = (
@@ -61,7 +62,7 @@ def test_every_write_takes_an_idempotency_key_and_may_be_a_replay(spec: Spec) ->
     for operation in spec.api.operations:
         takes_key = "Idempotency-Key" in [parameter.name for parameter in operation.parameters]
         writes = not operation.idempotent and operation.method != "GET"
-        writes = writes and (operation.tag != QUERIES or operation.operation_id in ("queryAql", "startQuery"))
+        writes = writes and (operation.tag != QUERIES or operation.operation_id in _WRITING_QUERIES)
         assert takes_key == (writes and operation.operation_id not in keyless), operation.operation_id
         replayed = any(header.name == "Idempotency-Replayed" for header in operation.success.headers)
         assert replayed == takes_key, operation.operation_id

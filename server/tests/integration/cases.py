@@ -337,6 +337,7 @@ _CATALOGUE = [
     Case("listEntities", 200, lambda stage: call(namespace="spec", collection="docs", query="limit=2")),
     Case("listEntities", 200, lambda stage: call(namespace="spec", collection="docs", query="include=version")),
     Case("listEntities", 200, lambda stage: call(namespace="spec", collection="docs", query="include=preview")),
+    Case("previewDelete", 200, lambda stage: call({"keys": ["a"]}, namespace="spec", collection="docs")),
     Case("sampleFields", 200, lambda stage: call(namespace="spec", collection="docs", query="sample=10")),
     Case(
         "listEntities", "invalid_cursor", lambda stage: call(namespace="spec", collection="docs", query="cursor=abcd")
@@ -352,6 +353,7 @@ _CATALOGUE = [
             ("renameCollection", {"name": "x"}),
             ("countCollection", None),
             ("exportCollection", {}),
+            ("previewDelete", {"keys": ["a"]}),
             ("listEntities", None),
             ("sampleFields", None),
         )
@@ -503,6 +505,9 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "queryExplain": ({"query": "RETURN 1"}, {}),
     "createExport": ({"query": "RETURN 1"}, {}),
     "exportCollection": ({"format": "csv"}, {"namespace": "spec", "collection": "docs"}),
+    "exportDetachedQuery": ({"format": "csv"}, {"query_id": "detached-nothing"}),
+    "previewDelete": ({"keys": ["a"]}, {"namespace": "spec", "collection": "docs"}),
+    "settleQuery": ({"query": "RETURN 1"}, {}),
     "createImport": ({"file_name": "a.csv", "size": 1}, {}),
     "sendImportPart": ({"part": 0, "data": "AA=="}, {"import_id": "node-1-nothing"}),
     "previewImport": ({"options": {}}, {"import_id": "node-1-nothing"}),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from server.tests.integration.cases import Case, Stage, call, name
+from server.tests.integration.cases import Call, Case, Stage, call, name
 from server.tests.integration.query_cases import ask
 
 _FILE = {"file_name": "a.json", "size": 7}
@@ -13,6 +13,10 @@ _NONE = "node-1-nothing"
 def _ticket(stage: Stage) -> str:
     path: str = stage.client.call("createExport", {"query": "RETURN 1"}, expect=201).json()["path"]
     return path.rpartition("/")[2]
+
+
+def _export(stage: Stage) -> Call:
+    return call(export_id=stage.client.call("createExport", {"query": "RETURN 1"}, expect=201).json()["export_id"])
 
 
 def _new(stage: Stage) -> str:
@@ -36,6 +40,8 @@ FILE_CASES = [
     Case("exportCollection", 201, lambda _: call({}, namespace="spec", collection="docs")),
     Case("downloadExport", 200, lambda stage: call(ticket=_ticket(stage))),
     Case("downloadExport", "export_not_found", lambda _: call(ticket="0" * 32)),
+    *[Case(operation, 200, _export) for operation in ("getExport", "cancelExport")],
+    *[Case(one, "export_not_found", lambda _: call(export_id=name())) for one in ("getExport", "cancelExport")],
     Case("createImport", 201, lambda _: call(_FILE)),
     Case("createImport", "invalid_body", lambda _: call(_FILE | {"size": 0})),
     Case("createImport", "import_limit", lambda _: call(_FILE | {"size": 1 << 31})),

@@ -40,6 +40,10 @@ def _detached(stage: Stage, query: str = "RETURN 1") -> Call:
     return call(query_id=query_id)
 
 
+def _settle(query, **members):
+    return call({"query": query, **members}, headers={"Idempotency-Key": name()})
+
+
 ENDLESS = "LENGTH(FOR j IN 1..1000000000 FILTER j < 0 RETURN j)"
 
 _ASKED = [
@@ -90,6 +94,14 @@ _FOLLOWED = [
     Case("listDetachedQueryRows", "query_not_found", lambda _: call(query_id=name())),
     Case("listDetachedQueryRows", "query_rows_unavailable", lambda stage: _detached(stage, "RETURN")),
     Case("listDetachedQueryRows", "invalid_cursor", lambda _: call(query="cursor=abcd", query_id=name())),
+    Case("exportDetachedQuery", 201, lambda stage: call({}, **_detached(stage).parameters)),
+    Case("exportDetachedQuery", "query_not_found", lambda _: call({}, query_id=name())),
+    Case(
+        "exportDetachedQuery", "query_rows_unavailable", lambda stage: call({}, **_detached(stage, "RETURN").parameters)
+    ),
+    Case("settleQuery", 200, lambda _: _settle("RETURN 1")),
+    Case("settleQuery", "query_limit", lambda _: _settle(f"RETURN {'1' * 65_536}")),
+    Case("settleQuery", "integer_out_of_range", lambda _: _settle("RETURN @n", params={"n": 1 << 70})),
     Case("queryLanguage", 200, lambda _: call()),
 ]
 

@@ -47,6 +47,7 @@ SAVED_CASES = [
     Case("saveQuery", 200, lambda _: call(_QUERY, namespace="spec", name=name())),
     Case("saveQuery", 200, lambda stage: call({"query": "RETURN 1"}, namespace="spec", name=_new(stage))),
     Case("saveQuery", "saved_query_limit", lambda stage: call(_QUERY, namespace=_full(stage), name="more")),
+    Case("saveQuery", "precondition_failed", lambda _: call(_QUERY | {"if_version": 1}, namespace="spec", name=name())),
     Case("saveQuery", "namespace_not_found", lambda _: call(_QUERY, namespace="nowhere", name="a")),
     Case(
         "saveQuery",

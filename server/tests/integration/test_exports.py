@@ -134,6 +134,40 @@ def test_a_failure_on_the_way_breaks_the_download_off(node: Node, db: ThemisClie
 
     why = "query_failed" if "encryption.key_file" in node.settings else "late"
     assert why in wait_for(reasons, "the log to say why")[0]
+    status = SpecClient(node.port).call("getExport", export_id=export.export_id, expect=200).json()
+    assert status["state"] == "failed"
+    assert "late" in status["error"]
+
+
+def test_a_canceled_export_leaves_no_file_and_no_query(node: Node, db: ThemisClient) -> None:
+    client, waiting, running = SpecClient(node.port), db.create_export(ENDLESS), db.create_export(ENDLESS)
+
+    assert client.call("cancelExport", export_id=waiting.export_id).json()["state"] == "canceled"
+    assert httpx.get(waiting.url).status_code == 404
+    with httpx.stream("GET", running.url, timeout=60) as download:
+        pieces = download.iter_bytes()
+        next(pieces)
+        assert client.call("getExport", export_id=running.export_id).json()["state"] == "running"
+        assert client.call("cancelExport", export_id=running.export_id).json()["state"] == "canceled"
+        with pytest.raises(httpx.RemoteProtocolError, match="incomplete chunked read"):
+            list(pieces)
+    wait_for(lambda: not client.call("queryRunning").json()["items"], "the end of the queries")
+
+
+@pytest.mark.parametrize("count", [0, 12_000])
+def test_the_rows_of_a_detached_query_are_exported_without_another_run(node: Node, count: int) -> None:
+    client = SpecClient(node.port)
+    query = f"FOR n IN 0..{count} FILTER n > 0 RETURN {{n, random: RAND()}}"
+    at = {"query_id": client.call("startQuery", {"query": query}).json()["query_id"]}
+    wait_for(lambda: client.call("getDetachedQuery", at=at).json()["state"] == "succeeded", "its end")
+
+    exports = [client.call("exportDetachedQuery", {"format": "json"}, at=at, expect=201).json() for _ in range(2)]
+    first, second = [httpx.get(export["url"], timeout=60) for export in exports]
+
+    assert [row["n"] for row in first.json()] == list(range(1, count + 1))
+    assert first.content == second.content
+    status = client.call("getExport", export_id=exports[0]["export_id"]).json()
+    assert (status["state"], status["bytes_sent"]) == ("succeeded", len(first.content))
 
 
 def test_rows_are_computed_no_faster_than_they_are_taken(db: ThemisClient) -> None:

@@ -100,7 +100,7 @@ NOT_PROVOKED = {
 }
 
 USE_THE_RESERVE = {
-    "startQuery", *JOB_CONTROLS,
+    "startQuery", "settleQuery", *JOB_CONTROLS,
     "deleteEntity", "deleteByKey", "batchDelete", "dropNamespace", "dropCollection", "truncateCollection",
     "renameCollection", "dropIndex", "dropGraph", "dropSavedQuery", "revokeToken", "logOut", "removeUser",
     "dropDownsamplingRule",
@@ -133,6 +133,7 @@ ELSEWHERE = {
     "writeDocuments": {"namespace_not_found", "query_limit", "query_stopped", "query_conflict", "unique_violation"},
     "nextValue": {"namespace_not_found"},
     "queryNext": QUERY_ENDS,
+    "settleQuery": {"namespace_not_found", "idempotency_key_reused"},
     "startQuery": {"namespace_not_found", "idempotency_key_reused"},
     "queryExplain": QUERY_ENDS,
     "createExport": QUERY_ENDS,
@@ -350,6 +351,9 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
     node = fleet.start()
     stage = Stage(SpecClient(node.port))
     writes, kept = _writes(stage) | access_writes(stage), stage.new_entity()
+    writes["settleQuery"] = lambda client: client.call(
+        "settleQuery", {"query": "RETURN 1"}, headers={"Idempotency-Key": name()}
+    )
     writes["startQuery"] = lambda client: client.call("startQuery", {"query": "RETURN 1"})
     load = load_entities(stage)
     writes["loadEntities"] = lambda client: client.call("loadEntities", load.body, at=load.parameters)

@@ -717,6 +717,12 @@ export interface SaveQueryOptions extends WriteOptions, NamespaceOption {
 
   /** Its preferred view. Default: a table. */
   readonly view?: QueryView;
+
+  /**
+   * Fail with precondition_failed unless the saved query has this `version`; 0
+   * requires that there is none.
+   */
+  readonly ifVersion?: number;
 }
 
 /** Options of `graphTraverse`. */
@@ -2304,9 +2310,12 @@ export abstract class AdministrativeMethods {
    * @throws ConflictError: The namespace has reached its limit of saved
    * queries. The request does not fit an unfinished schema change, or other
    * work on its collections. Nothing was changed.
+   * @throws PreconditionFailedError: If-Match or If-None-Match failed when the
+   * write was applied, or If-Match failed on a read. `version` is the current
+   * version, or null if there is no entity.
    */
   async saveQuery(name: string, options: SaveQueryOptions): Promise<SavedQuery> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "query", "title", "params", "view"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "query", "title", "params", "view", "ifVersion"]);
     return invoke(this.#core, "saveQuery", isSavedQuery, options, {
       path: { name: checkName(name, "name") },
       body: {
@@ -2314,6 +2323,7 @@ export abstract class AdministrativeMethods {
         title: options.title,
         params: options.params,
         view: ifDefined(checkChoice, options.view, "view", Object.values(QueryView)),
+        if_version: options.ifVersion,
       },
     });
   }
@@ -2530,7 +2540,8 @@ export abstract class AdministrativeMethods {
   /**
    * List the running and recently finished detached queries.
    *
-   * Covers all responding nodes; `missing` lists the others.
+   * A query stays listed for an hour after its end, also if its node restarts.
+   * `missing` lists the nodes that did not respond.
    */
   async detachedQueries(options: CallOptions = {}): Promise<DetachedQueryList> {
     checkOptionNames(options, CALL_OPTIONS);

@@ -1122,6 +1122,12 @@ export interface QueryStats {
   /** How many documents it wrote. */
   readonly writes_executed: number;
 
+  /**
+   * How many other documents its foreign keys deleted or changed. Absent if
+   * none, in an open transaction, and if it wrote in batches.
+   */
+  readonly writes_cascaded?: number;
+
   /** How many writes it skipped, as its options allow. */
   readonly writes_ignored: number;
 
@@ -1956,6 +1962,33 @@ export interface IndexList {
   readonly items: readonly Index[];
 }
 
+/** Documents of one collection. */
+export interface DeletePreviewRequest {
+  /** Their keys. One that no document has is ignored. */
+  readonly keys: readonly string[];
+}
+
+/** The children in one collection that share a fate. */
+export interface DeleteEffect {
+  /** Their collection. */
+  readonly collection: string;
+
+  /** Whether they are deleted or changed or prevent the delete. */
+  readonly on_delete: string;
+
+  /** How many there are; for `restrict` a lower bound. */
+  readonly documents: number;
+}
+
+/** The effects of a delete on other documents. */
+export interface DeletePreview {
+  /** One for each collection and action. */
+  readonly effects: readonly DeleteEffect[];
+
+  /** False if it stopped at its limit, so that the counts are lower bounds. */
+  readonly is_complete: boolean;
+}
+
 /** A field that some documents have. */
 export interface SampledField {
   /** Its path. */
@@ -1969,6 +2002,12 @@ export interface SampledField {
    * `array`, `object`.
    */
   readonly types: Record<string, unknown>;
+
+  /**
+   * How many have it as a string that is an ISO 8601 date or time; absent if
+   * none.
+   */
+  readonly times?: number;
 
   /**
    * The member names along its path; absent if the path enters an array. Names
@@ -2364,6 +2403,12 @@ export interface QueryToSave {
 
   /** Its preferred view. Default: a table. */
   readonly view?: QueryView;
+
+  /**
+   * Fail with precondition_failed unless the saved query has this `version`; 0
+   * requires that there is none.
+   */
+  readonly if_version?: number;
 }
 
 /** A saved query. */
@@ -2385,6 +2430,9 @@ export interface SavedQuery {
 
   /** When it was saved last. */
   readonly changed_at: string;
+
+  /** It grows with every save. */
+  readonly version?: number;
 }
 
 /** The result of a saved query. */
@@ -2445,6 +2493,9 @@ export interface FileExport {
   /** The download's file name. */
   readonly file_name: string;
 
+  /** The id for `getExport` and `cancelExport`. */
+  readonly export_id?: string;
+
   /** The id of the query, by which it is listed and stopped. */
   readonly query_id: string;
 
@@ -2452,7 +2503,22 @@ export interface FileExport {
   readonly expires_at: string;
 }
 
-/** The options of a collection export. */
+/** The progress or the outcome of an export. */
+export interface ExportStatus {
+  /** Its id. */
+  readonly export_id: string;
+
+  /** `waiting`: its URL has not been fetched yet. */
+  readonly state: string;
+
+  /** How much of the file has been sent. */
+  readonly bytes_sent: number;
+
+  /** Why it failed. */
+  readonly error?: string;
+}
+
+/** The format of an export of stored rows. */
 export interface CollectionExportRequest {
   /** The format of the file. Default: ndjson. */
   readonly format?: ExportFormat;
@@ -2480,6 +2546,9 @@ export interface CollectionExport {
 
   /** The download's file name. */
   readonly file_name: string;
+
+  /** The id for `getExport` and `cancelExport`. */
+  readonly export_id?: string;
 
   /** The deadline for starting the download. */
   readonly expires_at: string;
@@ -3808,6 +3877,9 @@ export interface DetachedQuery {
   /** How many documents it has written. */
   readonly writes_executed: number;
 
+  /** As in `QueryStats`, once it has succeeded. */
+  readonly writes_cascaded?: number;
+
   /** How many rows it has produced. */
   readonly rows: number;
 
@@ -3816,6 +3888,24 @@ export interface DetachedQuery {
 
   /** Why it has not succeeded. */
   readonly error?: ItemError;
+}
+
+/** What became of a query with an idempotency key. */
+export interface SettledQuery {
+  /**
+   * `unknown`: it writes in batches, has begun, and has recorded no end. It may
+   * still be running.
+   */
+  readonly state: string;
+
+  /**
+   * How many documents it wrote. Only a query with `in_batches` can abort after
+   * some.
+   */
+  readonly writes_executed: number;
+
+  /** How many other documents its foreign keys deleted or changed. */
+  readonly writes_cascaded: number;
 }
 
 /** Detached queries of several nodes. */

@@ -240,6 +240,7 @@ export const isQueryRouting: Shape<QueryRouting> = record<QueryRouting>({
 
 export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   writes_executed: integer,
+  writes_cascaded: optional(integer),
   writes_ignored: integer,
   documents_scanned: integer,
   documents_looked_up: integer,
@@ -506,6 +507,7 @@ export const isSampledField: Shape<SampledField> = record<SampledField>({
   path: text,
   documents: integer,
   types: isObject,
+  times: optional(integer),
   names: optional(list(text)),
 });
 
@@ -644,6 +646,7 @@ export const isSavedQuery: Shape<SavedQuery> = record<SavedQuery>({
   params: isObject,
   view: text,
   changed_at: text,
+  version: optional(integer),
 });
 
 export const isSavedQueryList: Shape<SavedQueryList> = record<SavedQueryList>({
@@ -761,6 +764,7 @@ export const isDetachedQuery: Shape<DetachedQuery> = record<DetachedQuery>({
   state: text,
   documents_read: integer,
   writes_executed: integer,
+  writes_cascaded: optional(integer),
   rows: integer,
   warnings: list(isQueryWarning),
   error: optional(isItemError),
@@ -807,6 +811,7 @@ export const isFileExport: Shape<FileExport> = record<FileExport>({
   path: text,
   url: text,
   file_name: text,
+  export_id: optional(text),
   query_id: text,
   expires_at: text,
 });

@@ -104,6 +104,8 @@ def _code(outcome: QueryFailure) -> ErrorCode:
         return _DOCUMENT_ERRORS[Number(outcome.number)]
     if outcome.number == Number.RESOURCE_LIMIT:
         return ErrorCode.QUERY_LIMIT
+    if outcome.number == Number.KILLED:
+        return ErrorCode.QUERY_STOPPED
     return (
         ErrorCode.QUERY_FAILED if outcome.at_runtime or outcome.number in _RUNTIME_ERRORS else ErrorCode.QUERY_INVALID
     )

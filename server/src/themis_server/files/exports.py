@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections import Counter
-from collections.abc import Awaitable, Callable, Set
+from collections.abc import Awaitable, Callable, Sequence, Set
 from dataclasses import dataclass
 from typing import Final, NamedTuple, TypeAlias
 
@@ -14,12 +14,14 @@ import msgspec
 from themis_server._generated import models
 from themis_server.admission.fair_share import Tenant, has_room, release
 from themis_server.config import Files
+from themis_server.coordinator.detached.service import DetachedQueries
 from themis_server.coordinator.endpoints.saved_queries import require_read_only
 from themis_server.coordinator.monitoring.query_access import rights_revoked
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
 from themis_server.files.children import ChildLauncher
+from themis_server.files.export_status import ExportStatus, ExportStatuses
 from themis_server.files.messages import ListRows, RowBlockHeader, WriteCsv
 from themis_server.files.spool import Spool
 from themis_server.metadata.catalog.catalog import Collection
@@ -54,23 +56,36 @@ class ExportTarget(NamedTuple):
     csv: WriteCsv
 
 
+class _DetachedRows(NamedTuple):
+    """The stored result of a detached query."""
+
+    query_id: str
+    queries: DetachedQueries
+
+
+_Source: TypeAlias = _Page | _DetachedRows | ListRows
+
+
 @dataclass
 class Export:
-    """A pending export: a started query with its current page, or a collection to be read on download."""
+    """A pending export: a started query with its current page, or rows to be read on download."""
 
     ticket: str
     target: ExportTarget
-    source: _Page | ListRows
+    source: _Source
     expiry: asyncio.TimerHandle
-    creator: Principal
     tenant: Tenant
-    namespaces: Set[NamespaceId]
-    """The namespaces that its rows may come from; the creator must be able to read them until the download ends."""
+    status: ExportStatus
+
+    @property
+    def creator(self) -> Principal:
+        """With whose rights it reads."""
+        return self.status.creator
 
     @property
     def query_id(self) -> str:
         """The id of its query; empty for a collection."""
-        return self.source.query_id if isinstance(self.source, _Page) else ""
+        return "" if isinstance(self.source, ListRows) else self.source.query_id
 
 
 def losses_of(collection: Collection, target: ExportTarget) -> list[str]:
@@ -100,6 +115,7 @@ class Exports:
         self._pending: dict[str, Export] = {}
         self._held = Counter[Tenant]()
         """Exports that are starting, pending or being downloaded."""
+        self.statuses = ExportStatuses(queries.access)
 
     async def create(self, request: QueryRequest, target: ExportTarget) -> Export:
         """Start a query and hold it for download; raises `ThemisServerError`."""
@@ -121,6 +137,15 @@ class Exports:
         source = ListRows(collection.namespace, collection.name)
         return self._register(target, source, principal, tenant, {self._access.namespace_id(collection.namespace)})
 
+    async def create_for_detached(
+        self, queries: DetachedQueries, query_id: str, target: ExportTarget, principal: Principal
+    ) -> Export:
+        """Register the rows of a detached query for download; raises `ThemisServerError`."""
+        await queries.rows(query_id, 0, 1, principal)  # says why there are none
+        status = await queries.status(query_id, principal)
+        tenant = self._reserve(principal, status.info.namespace)
+        return self._register(target, _DetachedRows(query_id, queries), principal, tenant, status.namespaces)
+
     def _reserve(self, principal: Principal, namespace: str) -> Tenant:
         tenant, limit = self._access.tenant_of(principal, namespace), self._settings.exports_max
         if not has_room(tenant, self._held, limit):
@@ -131,16 +156,28 @@ class Exports:
     def _register(
         self,
         target: ExportTarget,
-        source: _Page | ListRows,
+        source: _Source,
         creator: Principal,
         tenant: Tenant,
         namespaces: Set[NamespaceId],
     ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
-        loop = asyncio.get_running_loop()
-        expiry = loop.call_later(self._settings.export_wait_s, lambda: self._end(self._pending.pop(ticket)))
-        export = self._pending[ticket] = Export(ticket, target, source, expiry, creator, tenant, namespaces)
+        status = ExportStatus(creator, namespaces, cancel=lambda: self._end(self._redeem(ticket)))
+        expiry = asyncio.get_running_loop().call_later(self._settings.export_wait_s, self._expire, ticket)
+        export = self._pending[ticket] = Export(ticket, target, source, expiry, tenant, status)
+        self.statuses.add(status)
         return export
+
+    def _redeem(self, ticket: str) -> Export:
+        export = self._pending.pop(ticket)
+        export.expiry.cancel()
+        return export
+
+    def _expire(self, ticket: str) -> None:
+        export = self._redeem(ticket)
+        export.status.state = "failed"
+        export.status.error = f"the download did not start within {self._settings.export_wait_s:g} s"
+        self._end(export)
 
     async def _begin(self, request: QueryRequest) -> FirstResponse:
         plan = await self._queries.run(msgspec.structs.replace(request, explain=True, use_cache=False))
@@ -162,56 +199,73 @@ class Exports:
         return export
 
     def _is_permitted(self, export: Export) -> bool:
-        access = self._access
-        if isinstance(export.source, ListRows) and not all(map(access.is_current, export.namespaces)):
+        access, namespaces = self._access, export.status.namespaces
+        if isinstance(export.source, ListRows) and not all(map(access.is_current, namespaces)):
             return False  # it reads by name, and would list the next tenant's rows
         has_expired = access.enforces(export.creator) and not access.is_valid(export.creator)
-        return not has_expired and access.still_reads(export.creator, export.namespaces)
+        return not has_expired and access.still_reads(export.creator, namespaces)
 
     def take(self, ticket: str) -> Export:
         """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""
-        self.find(ticket).expiry.cancel()
-        return self._pending.pop(ticket)
+        status = self.find(ticket).status
+
+        def cancel() -> None:
+            status.state = "canceled"
+
+        status.state, status.cancel = "running", cancel
+        return self._redeem(ticket)
 
     async def write(self, export: Export, send: Send) -> bool:
-        """Stream the file and release the export; return whether the file is complete. Failures are logged."""
+        """Stream the file and release the export; return whether the file is complete. Its status says why not."""
+        status = export.status
 
         async def send_if_permitted(piece: bytes) -> None:
             if not self._is_permitted(export):
                 raise rights_revoked()
             await send(piece)
+            status.bytes_sent += len(piece)
 
+        def cancel() -> None:
+            status.state, status.cancel = "canceled", None
+            abort.reschedule(0)
+
+        formats = {"csv": self._as_table, "json": self._as_array, "ndjson": self._as_lines}
         try:
-            if export.target.format == "csv":
-                await self._as_table(export, send_if_permitted)
-            elif export.target.format == "json":
-                await self._as_array(export, send_if_permitted)
-            else:
-                await self._as_lines(export, send_if_permitted)
+            if status.state == "running":
+                async with asyncio.timeout(None) as abort:
+                    status.cancel = cancel
+                    await formats[export.target.format](export, send_if_permitted)
+            if status.state == "running":
+                status.state = "succeeded"
         except (ThemisServerError, OSError, EOFError) as error:
-            _log.warning("export.failed", query_id=export.query_id, why=describe_error(error))
-            return False
+            if status.state == "running":
+                _log.warning("export.failed", query_id=export.query_id, why=describe_error(error))
+                status.state, status.error = "failed", _reason(error)
         finally:
             self._end(export)
-        return True
+        return status.state == "succeeded"
 
     def _end(self, export: Export) -> None:
         release(self._held, export.tenant)
+        self.statuses.finish(export.status)
         if isinstance(export.source, _Page) and export.source.cursor is not None:
             self._queries.close_cursor(parse_cursor(export.source.cursor), SYSTEM)
 
     async def _as_lines(self, export: Export, send: Send) -> None:
         while isinstance(page := export.source, _Page):
-            if rows := page.results:
-                lines = b"\n".join(rows)
-                if lines.count(b"\n") >= len(rows):  # documents are stored as sent, possibly multi-line
-                    lines = b"\n".join([msgspec.json.format(row, indent=-1) for row in rows])
-                await send(lines + b"\n")
+            await _send_lines(page.results, send)
             if page.cursor is None:
                 return
             result = await self._queries.next(parse_cursor(page.cursor), None, None, export.creator)
             export.source = msgspec.json.decode(result.body, type=_Page)
-        await self._list(page, export.creator, send)
+        if isinstance(page, ListRows):
+            await self._list(page, export.creator, send)
+            return
+        sent, count = 0, 1
+        while sent < count:
+            rows, count = await page.queries.rows(page.query_id, sent, _PAGE_ROWS, export.creator)
+            await _send_lines(rows, send)
+            sent += len(rows)
 
     async def _list(self, task: ListRows, principal: Principal, send: Send) -> None:
         async with self._children.running(task, principal) as child:
@@ -254,3 +308,17 @@ class Exports:
                 await send(piece)
             if status := await child.process.wait():
                 raise ChildProcessError(f"the process writing the CSV file exited with status {status}")
+
+
+async def _send_lines(rows: Sequence[bytes | msgspec.Raw], send: Send) -> None:
+    if rows:
+        lines = b"\n".join(rows)
+        if lines.count(b"\n") >= len(rows):  # documents are stored as sent, possibly multi-line
+            lines = b"\n".join([msgspec.json.format(row, indent=-1) for row in rows])
+        await send(lines + b"\n")
+
+
+def _reason(error: Exception) -> str:
+    if isinstance(error, ThemisServerError):
+        return error.detail
+    return getattr(error, "strerror", None) or str(error) or type(error).__name__  # strerror omits the path

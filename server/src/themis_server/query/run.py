@@ -36,6 +36,7 @@ class Stats(msgspec.Struct, array_like=True):
     documents_looked_up: int = 0
     full_count: int | None = None
     writes_in_parts: bool = False
+    writes_cascaded: int = 0
 
     @property
     def documents_read(self) -> int:

@@ -135,6 +135,8 @@ class CommitResult(msgspec.Struct, frozen=True, array_like=True):
     refusals: dict[int, Refusal] = {}
     outcomes: Sequence[WriteOutcome] = ()
     """In place of those, for a commit that is not atomic as a whole: what became of each write."""
+    cascaded: int = 0
+    """How many other documents foreign keys have deleted or changed."""
 
 
 class StepProfile(msgspec.Struct, frozen=True):

@@ -22,6 +22,7 @@ def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max:
         warnings=_warnings(execution.run.warnings),
         stats=models.QueryStats(
             writes_executed=stats.writes_executed,
+            writes_cascaded=stats.writes_cascaded or None,
             writes_ignored=stats.writes_ignored,
             documents_scanned=stats.documents_scanned,
             documents_looked_up=stats.documents_looked_up,

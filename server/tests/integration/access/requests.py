@@ -114,6 +114,12 @@ class Stage:
         wait_for(lambda: not self.exists or "ended_at" in self.owner.ok("GET", f"/jobs/{job_id}"), "its end")
         return {"job_id": job_id}
 
+    def export(self) -> dict[str, str]:
+        if not self.exists:
+            return {"export_id": f"export-{'0' * 16}"}
+        made = self.owner.ok("POST", "/query/exports", {"namespace": self.namespace, "query": _SCAN})
+        return {"export_id": self._owned(f"/exports/{made['export_id']}")}
+
     def upload(self) -> dict[str, str]:
         path = "/imports/" + self.owner.ok("POST", "/imports", {"file_name": f"{MARKER}.json", "size": 7})["import_id"]
         self.owner.ok("POST", f"{path}/parts", _PART)
@@ -321,7 +327,11 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "listDetachedQueryRows": lambda s: Request(at=s.detached()),
     "createExport": lambda s: s.body(query=_SCAN),
     "exportCollection": _fixed({}),
+    "exportDetachedQuery": lambda s: Request({}, at=s.detached()),
     "downloadExport": _ticket,
+    **dict.fromkeys(("getExport", "cancelExport"), lambda s: Request(at=s.export())),
+    "previewDelete": _fixed({"keys": ["named"]}),
+    "settleQuery": lambda s: Request(s.body(query=_SCAN).body, headers={"Idempotency-Key": f"k{next(_numbers)}"}),
     "createImport": _fixed({"file_name": "a.json", "size": 7}),
     "getImport": lambda s: Request(at=s.upload()),
     "deleteImport": lambda s: Request(at=s.upload()),

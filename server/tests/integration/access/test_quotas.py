@@ -33,7 +33,8 @@ HEADER_BYTES = 12
 NOT_RATE_LIMITED = {
     *("deleteEntity", "deleteByKey", "batchDelete", "dropCollection", "dropIndex", "dropSchema", "dropGraph"),
     *("dropSavedQuery", "queryNext", "queryClose", "queryRunning", "queryStop", "querySlow", "createImport"),
-    *("listDetachedQueries", "getDetachedQuery", "listDetachedQueryRows"),
+    *("listDetachedQueries", "getDetachedQuery", "listDetachedQueryRows", "exportDetachedQuery"),
+    *("getExport", "cancelExport"),
     *("listJobs", "getJob", "pauseJob", "resumeJob", "cancelJob"),
     "dropDownsamplingRule",
     "renewTransaction",
@@ -153,7 +154,7 @@ WRITES = sorted(
     {*_declaring("quota_exceeded"), "batchPut"}
     - {"createCollection", "adminRestore", "adminRestoreChunk"}
     - {"createIndex", "createNamespace", "truncateCollection"}  # their limit is the ids of a colocated namespace
-    - {"deleteEntity", "deleteByKey", "startQuery"}  # theirs is in test_idempotency_limits.py
+    - {"deleteEntity", "deleteByKey", "startQuery", "settleQuery"}  # theirs is in test_idempotency_limits.py
 )
 
 

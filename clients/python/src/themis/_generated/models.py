@@ -67,7 +67,10 @@ __all__ = [
     "ConstraintViolation",
     "DataKeyRotation",
     "DataKeyUsage",
+    "DeleteEffect",
     "DeleteItem",
+    "DeletePreview",
+    "DeletePreviewRequest",
     "DetachedQuery",
     "DetachedQueryList",
     "DetachedQueryOptions",
@@ -95,6 +98,7 @@ __all__ = [
     "EntityList",
     "ExportFormat",
     "ExportRequest",
+    "ExportStatus",
     "FailureDomain",
     "FieldSample",
     "Figures",
@@ -267,6 +271,7 @@ __all__ = [
     "SequenceValue",
     "SeriesFound",
     "SeriesToAppend",
+    "SettledQuery",
     "Shard",
     "ShardChanged",
     "ShardCount",
@@ -890,6 +895,11 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     writes_executed: int
     """How many documents it wrote."""
+
+    writes_cascaded: int | None = None
+    """How many other documents its foreign keys deleted or changed. Absent if none, in an open transaction, and if
+    it wrote in batches.
+    """
 
     writes_ignored: int
     """How many writes it skipped, as its options allow."""
@@ -1622,6 +1632,36 @@ class IndexList(msgspec.Struct, kw_only=True, frozen=True):
     """The indexes, in creation order."""
 
 
+class DeletePreviewRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """Documents of one collection."""
+
+    keys: list[str]
+    """Their keys. One that no document has is ignored."""
+
+
+class DeleteEffect(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The children in one collection that share a fate."""
+
+    collection: str
+    """Their collection."""
+
+    on_delete: str
+    """Whether they are deleted or changed or prevent the delete."""
+
+    documents: int
+    """How many there are; for `restrict` a lower bound."""
+
+
+class DeletePreview(msgspec.Struct, kw_only=True, frozen=True):
+    """The effects of a delete on other documents."""
+
+    effects: list[DeleteEffect]
+    """One for each collection and action."""
+
+    is_complete: bool
+    """False if it stopped at its limit, so that the counts are lower bounds."""
+
+
 class SampledField(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A field that some documents have."""
 
@@ -1633,6 +1673,9 @@ class SampledField(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     types: dict[str, Any]
     """How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`."""
+
+    times: int | None = None
+    """How many have it as a string that is an ISO 8601 date or time; absent if none."""
 
     names: list[str] | None = None
     """The member names along its path; absent if the path enters an array. Names may contain dots, so two fields may
@@ -2005,8 +2048,11 @@ class QueryToSave(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     view: QueryView | None = None
     """Its preferred view. Default: a table."""
 
+    if_version: int | None = None
+    """Fail with precondition_failed unless the saved query has this `version`; 0 requires that there is none."""
 
-class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
+
+class SavedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A saved query."""
 
     name: str
@@ -2026,6 +2072,9 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True):
 
     changed_at: datetime.datetime
     """When it was saved last."""
+
+    version: int | None = None
+    """It grows with every save."""
 
 
 class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
@@ -2076,7 +2125,7 @@ class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The query's memory limit in bytes."""
 
 
-class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class FileExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A single-use download of a query's rows."""
 
     path: str
@@ -2088,6 +2137,9 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     file_name: str
     """The download's file name."""
 
+    export_id: str | None = None
+    """The id for `getExport` and `cancelExport`."""
+
     query_id: str
     """The id of the query, by which it is listed and stopped."""
 
@@ -2096,13 +2148,29 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"FileExport(path=..., url=..., file_name={self.file_name!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
+        return f"FileExport(path=..., url=..., file_name={self.file_name!r}, export_id={self.export_id!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
+
+
+class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """The progress or the outcome of an export."""
+
+    export_id: str
+    """Its id."""
+
+    state: str
+    """`waiting`: its URL has not been fetched yet."""
+
+    bytes_sent: int
+    """How much of the file has been sent."""
+
+    error: str | None = None
+    """Why it failed."""
 
 
 class CollectionExportRequest(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
 ):
-    """The options of a collection export."""
+    """The format of an export of stored rows."""
 
     format: ExportFormat | None = None
     """The format of the file. Default: ndjson."""
@@ -2117,7 +2185,7 @@ class CollectionExportRequest(
     """The decimal mark in CSV. Default: a point."""
 
 
-class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
+class CollectionExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A single-use download of a collection."""
 
     path: str
@@ -2129,6 +2197,9 @@ class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
     file_name: str
     """The download's file name."""
 
+    export_id: str | None = None
+    """The id for `getExport` and `cancelExport`."""
+
     expires_at: datetime.datetime
     """The deadline for starting the download."""
 
@@ -2137,7 +2208,7 @@ class CollectionExport(msgspec.Struct, kw_only=True, frozen=True):
 
     def __repr__(self) -> str:
         """Describe it without its secret."""
-        return f"CollectionExport(path=..., url=..., file_name={self.file_name!r}, expires_at={self.expires_at!r}, notes={self.notes!r})"
+        return f"CollectionExport(path=..., url=..., file_name={self.file_name!r}, export_id={self.export_id!r}, expires_at={self.expires_at!r}, notes={self.notes!r})"
 
 
 class ImportToCreate(
@@ -3365,6 +3436,9 @@ class DetachedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     writes_executed: int
     """How many documents it has written."""
 
+    writes_cascaded: int | None = None
+    """As in `QueryStats`, once it has succeeded."""
+
     rows: int
     """How many rows it has produced."""
 
@@ -3373,6 +3447,19 @@ class DetachedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     error: ItemError | None = None
     """Why it has not succeeded."""
+
+
+class SettledQuery(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """What became of a query with an idempotency key."""
+
+    state: str
+    """`unknown`: it writes in batches, has begun, and has recorded no end. It may still be running."""
+
+    writes_executed: int
+    """How many documents it wrote. Only a query with `in_batches` can abort after some."""
+
+    writes_cascaded: int
+    """How many other documents its foreign keys deleted or changed."""
 
 
 class DetachedQueryList(msgspec.Struct, kw_only=True, frozen=True):

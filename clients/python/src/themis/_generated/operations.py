@@ -66,6 +66,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation(
         "verifyIndex", "POST", "/namespaces/{namespace}/collections/{collection}/indexes/{index}/verify", "any", True
     ),
+    Operation("previewDelete", "POST", "/namespaces/{namespace}/collections/{collection}/delete-preview", "any", True),
     Operation("sampleFields", "GET", "/namespaces/{namespace}/collections/{collection}/fields", "any", True),
     Operation("getSchema", "GET", "/namespaces/{namespace}/collections/{collection}/schema", "any", True),
     Operation("setSchema", "PUT", "/namespaces/{namespace}/collections/{collection}/schema", "leader", False),
@@ -117,6 +118,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation("prometheusWrite", "POST", "/api/v1/write", "any", True),
     Operation("prometheusRead", "POST", "/api/v1/read", "any", True),
     Operation("queryAql", "POST", "/query/aql", "any", False),
+    Operation("settleQuery", "POST", "/query/settle", "any", False),
     Operation("queryNext", "POST", "/query/cursor/{cursor}", "any", True),
     Operation("queryClose", "DELETE", "/query/cursor/{cursor}", "any", True),
     Operation("queryExplain", "POST", "/query/explain", "any", True),
@@ -130,6 +132,9 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation("queryLanguage", "GET", "/query/language", "any", True),
     Operation("createExport", "POST", "/query/exports", "any", True),
     Operation("exportCollection", "POST", "/namespaces/{namespace}/collections/{collection}/exports", "any", True),
+    Operation("exportDetachedQuery", "POST", "/query/detached/{query_id}/exports", "any", True),
+    Operation("getExport", "GET", "/exports/{export_id}", "any", True),
+    Operation("cancelExport", "DELETE", "/exports/{export_id}", "any", True),
     Operation("downloadExport", "GET", "/query/exports/{ticket}", "any", False),
     Operation("createImport", "POST", "/imports", "any", True),
     Operation("getImport", "GET", "/imports/{import_id}", "any", True),

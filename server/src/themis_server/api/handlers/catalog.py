@@ -342,7 +342,13 @@ class CatalogHandlers:
         assert isinstance(count, int)
         documents, fields = await sample_fields_of(self._listing, await self._resolve(call, ANY_REPLICA), count)
         found = [
-            models.SampledField(path=field.path, documents=field.documents, types=_map(field.types), names=field.names)
+            models.SampledField(
+                path=field.path,
+                documents=field.documents,
+                types=_map(field.types),
+                times=field.times or None,
+                names=field.names,
+            )
             for field in fields
         ]
         return Response(200, _encode(models.FieldSample(sampled=documents, fields=found)))

@@ -20,8 +20,10 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.config import Config
+from themis_server.coordinator.detached.service import DetachedQueries
 from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.files.export_status import ExportStatus
 from themis_server.files.exports import Export, Exports, ExportTarget, losses_of
 from themis_server.files.messages import WriteCsv, or_default
 from themis_server.gateway.facade import Gateway
@@ -37,9 +39,16 @@ class ExportHandlers:
     """Handlers for exports. `endpoint` returns the URL at which clients reach this node."""
 
     def __init__(
-        self, exports: Exports, gateway: Gateway, endpoint: Callable[[], str], clock: Clock, config: Config
+        self,
+        exports: Exports,
+        detached: DetachedQueries,
+        gateway: Gateway,
+        endpoint: Callable[[], str],
+        clock: Clock,
+        config: Config,
     ) -> None:
         self._exports = exports
+        self._detached = detached
         self._gateway = gateway
         self._endpoint = endpoint
         self._clock = clock
@@ -52,7 +61,10 @@ class ExportHandlers:
         return {
             "createExport": self.create,
             "exportCollection": self.export_collection,
+            "exportDetachedQuery": self.export_detached,
             "downloadExport": self.download,
+            "getExport": self.get,
+            "cancelExport": self.cancel,
         }
 
     async def create(self, call: Call) -> Response:
@@ -84,10 +96,39 @@ class ExportHandlers:
         location = models.CollectionExport(notes=losses_of(collection, target), **self._address(export))
         return Response(201, msgspec.json.encode(location))
 
+    async def export_detached(self, call: Call) -> Response:
+        """Return a download URL for the stored rows of a detached query."""
+        call.query()
+        (query_id,) = call.path_values()
+        target = _export_target(decode_body(_collection_request, await call.body(), strict=self._strict_json), "export")
+        export = await self._exports.create_for_detached(self._detached, query_id, target, call.principal)
+        return Response(201, msgspec.json.encode(models.FileExport(query_id=query_id, **self._address(export))))
+
+    async def get(self, call: Call) -> Response:
+        """Return the progress or the outcome of an export."""
+        return _status_response(self._status(call))
+
+    async def cancel(self, call: Call) -> Response:
+        """End an export, unless it has finished."""
+        if (status := self._status(call)).cancel is not None:
+            status.cancel()
+        return _status_response(status)
+
+    def _status(self, call: Call) -> ExportStatus:
+        call.query()
+        (export_id,) = call.path_values()
+        return self._exports.statuses.get(export_id, call.principal)
+
     def _address(self, export: Export) -> dict[str, Any]:
         path = f"/query/exports/{export.ticket}"
         expires_at = datetime.fromtimestamp(self._clock.unix_ms() / 1000 + self._wait_s, UTC)
-        return {"path": path, "url": self._endpoint() + path, "file_name": export.target.name, "expires_at": expires_at}
+        return {
+            "path": path,
+            "url": self._endpoint() + path,
+            "file_name": export.target.name,
+            "export_id": export.status.export_id,
+            "expires_at": expires_at,
+        }
 
     async def download(self, call: Call) -> Response:
         """Stream the file."""
@@ -103,6 +144,13 @@ class ExportHandlers:
         response = Response(200, head=head, media_type="application/octet-stream")
         response.stream = partial(self._exports.write, export)
         return response
+
+
+def _status_response(status: ExportStatus) -> Response:
+    model = models.ExportStatus(
+        export_id=status.export_id, state=status.state, bytes_sent=status.bytes_sent, error=status.error
+    )
+    return Response(200, msgspec.json.encode(model))
 
 
 def _export_target(request: models.ExportRequest | models.CollectionExportRequest, stem: str) -> ExportTarget:

@@ -55,7 +55,7 @@ class SavedQueryHandlers:
         namespace, name = call.path_values()
         raw = await call.body()
         body = decode_body(_to_save, raw, strict=self._strict_json)
-        record = QueryRecord(
+        wanted = QueryRecord(
             title=name if body.title is msgspec.UNSET else body.title,
             text=body.query,
             params="{}" if body.params is msgspec.UNSET else bytes(body.params).decode(),
@@ -71,8 +71,13 @@ class SavedQueryHandlers:
                 detail = f"namespace {namespace!r} has too many saved queries (limit {_QUERIES_MAX:,})"
                 raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_QUERIES_MAX)
             key = catalog.queries.key(namespace, name)
-            outcome = (200, _encode(_saved_query_model(Entry(namespace, name, record, 0))))
             old, before = (existing[name].record, existing[name].revision) if name in existing else (None, 0)
+            version = 0 if old is None else old.changed_ms
+            if body.if_version not in (msgspec.UNSET, version):
+                raise _changed(name, version)
+            # The time is also the version, so it must grow whatever the clocks say.
+            record = msgspec.structs.replace(wanted, changed_ms=max(wanted.changed_ms, version + 1))
+            outcome = (200, _encode(_saved_query_model(Entry(namespace, name, record, 0))))
             async with self._quotas.admit_definition(namespace, record, old):
                 await catalog.commit({key: before}, [Put(key, _encode(record))], record_outcome(outcome).joined(guard))
             return outcome
@@ -95,6 +100,12 @@ class SavedQueryHandlers:
         return await run_idempotent(self._changes, call, b"", drop)
 
 
+def _changed(name: str, version: int) -> ThemisServerError:
+    state = f"is at version {version}" if version else "does not exist"
+    detail = f"the saved query {name!r} {state}, which if_version does not allow; read it again"
+    return ThemisServerError(ErrorCode.PRECONDITION_FAILED, detail, version=version or None)
+
+
 def _saved_query_model(saved: Entry[QueryRecord]) -> models.SavedQuery:
     record = saved.record
     return models.SavedQuery(
@@ -104,4 +115,5 @@ def _saved_query_model(saved: Entry[QueryRecord]) -> models.SavedQuery:
         params=msgspec.Raw(record.params.encode()),
         view=record.view,  # type: ignore[arg-type]
         changed_at=time_of(record.changed_ms),
+        version=record.changed_ms,
     )

@@ -129,6 +129,7 @@ class DetachedExecution:
                 state="succeeded",
                 documents_read=query.documents_read,
                 writes_executed=extra["stats"]["writes_executed"],
+                writes_cascaded=extra["stats"].get("writes_cascaded", 0),
                 warnings=tuple([(warning["code"], warning["message"]) for warning in extra["warnings"]]),
             )
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -41,6 +41,7 @@ _RETENTION_S: Final = 3600.0
 _ACTIVE_PER_USER_MAX: Final = 16
 _FINISHED_PER_USER_MAX: Final = 100
 _FINISHED_MAX: Final = 500
+_ORPHANS_MAX: Final = 100
 _ROWS_TIMEOUT_S: Final = 20.0
 _CLOSE_S: Final = 5.0
 
@@ -61,10 +62,13 @@ class DetachedQueries:
         self._spill = data.spill
         self._calls = calls
         self._now_s = clock.monotonic_s
+        self._unix_ms = clock.unix_ms
         self._executions: dict[str, DetachedExecution] = {}
         self._expiries: dict[str, asyncio.TimerHandle] = {}
         """Of the finished queries, in the order in which they ended."""
         self._jobs = QueryJobs(data.gateway)
+        self._final_records: dict[str, DetachedStatus | None] = {}
+        """Of the orphans whose jobs have ended. Reading a record costs a log entry."""
         self._is_closing = False
 
     def handlers(self) -> dict[str, Handler]:
@@ -173,10 +177,32 @@ class DetachedQueries:
         return self._redacted(principal, status)
 
     async def listing(self, principal: Principal) -> tuple[list[DetachedStatus], list[str]]:
-        """Return the queries that the nodes hold, oldest first, and the nodes that did not respond."""
+        """Return the running and the recent queries, oldest first, and the nodes that did not respond."""
         remote, missing = await self._ask_peers("")
-        found = sorted([*self._local(""), *remote], key=lambda one: one.info.started_ms)
+        held = [*self._local(""), *remote]
+        found = [*held, *await self._orphans({one.info.query_id for one in held}, missing)]
+        found.sort(key=lambda one: one.info.started_ms)
         return [self._redacted(principal, one) for one in found if self._sees(principal, one)], missing
+
+    async def _orphans(self, held: Container[str], missing: Container[str]) -> list[DetachedStatus]:
+        """Return the recent queries that only their records tell of, as after a restart. Their jobs name them."""
+        since_ms = self._unix_ms() - _RETENTION_S * 1000
+        jobs = [job for job in self._gateway.jobs.all_cached() if job.kind == self._jobs.kind and job.id not in held]
+        recent = [job for job in jobs if job.is_active or job.ended_ms > since_ms][:_ORPHANS_MAX]
+        known, ids = self._final_records, [job.id for job in recent]
+        unread = [one for one in ids if one not in known]
+        records = known | dict(zip(unread, await asyncio.gather(*map(self._recorded, unread)), strict=True))
+        self._final_records = {job.id: records[job.id] for job in recent if not job.is_active and records[job.id]}
+        return [
+            one.without_node("unreachable" if one.info.node_id in missing else "lost") if one.is_active else one
+            for one in filter(None, map(records.get, ids))
+        ]
+
+    async def _recorded(self, query_id: str) -> DetachedStatus | None:
+        try:
+            return await StatusRecord(self._gateway.records, query_id).read()
+        except ThemisServerError as error:
+            raise not_ready(f"the recorded status of a query cannot be read: {error.detail}") from None
 
     async def rows(self, query_id: str, offset: int, limit: int, principal: Principal) -> tuple[list[bytes], int]:
         """Return some rows as JSON, and the number of all."""
@@ -229,10 +255,7 @@ class DetachedQueries:
     async def _find(self, query_id: str) -> DetachedStatus | None:
         if found := self._local(query_id) or (await self._ask_peers(query_id))[0]:
             return found[0]
-        try:
-            recorded = await StatusRecord(self._gateway.records, query_id).read()
-        except ThemisServerError as error:
-            raise not_ready(f"the recorded status of the query cannot be read: {error.detail}") from None
+        recorded = await self._recorded(query_id)
         if recorded is None or not recorded.is_active:
             return recorded
         remote, missing = await self._ask_peers(query_id, [recorded.info.node_id])  # it may have started meanwhile

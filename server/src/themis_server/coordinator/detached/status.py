@@ -30,6 +30,7 @@ class DetachedStatus(msgspec.Struct, frozen=True):
     error: tuple[ErrorCode, str] | None = None
     may_write: bool = True
     """False if it cannot write, or has ended with an error before any write."""
+    writes_cascaded: int = 0
 
     @property
     def is_active(self) -> bool:

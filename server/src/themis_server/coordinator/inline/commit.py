@@ -122,6 +122,7 @@ class InlineCommitter:
             for at in result.changed:
                 self.has_met_taken_key |= staged.commit.writes[at].expect == (0,)
         if result.status is CommitStatus.COMMITTED:
+            run.stats.writes_cascaded += result.cascaded
             return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
         self._conflicts += 1
         may_repeat = result.status is CommitStatus.CONFLICT and self._conflicts < _CONFLICTS_MAX

@@ -327,7 +327,7 @@ async def _prefetch(missing: NeedsFetch, reads: ReadSession, prefetched: Prefetc
 
 def _rows(attempt: InlineAttempt, json: bytes) -> Rows:
     run, stats, count = attempt.run, attempt.run.stats, attempt.evaluation.rows
-    if run.warnings or stats.full_count is not None:
+    if run.warnings or stats.full_count is not None or stats.writes_cascaded:
         execution = QueryExecution(iter(()), run, stats, changes_data=False)
         extra = _encode(query_extra(execution, attempt.execution_s, 0))
     else:

@@ -47,6 +47,7 @@ from themis_server.query.store import (
     WriteOutcome,
     WriteStatus,
 )
+from themis_server.query.writes.journal import cascades_added, with_cascades
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.storage.placement import placement_key
@@ -234,14 +235,13 @@ class Committer:
             return CommitResult(CommitStatus.SCHEMA_CHANGED)
         report = await self._run(request, items, provenance)
         if report.replayed or report.is_success:
-            return CommitResult(
-                CommitStatus.REPLAYED if report.replayed else CommitStatus.COMMITTED, _versions(report.outcomes)
-            )
+            status = CommitStatus.REPLAYED if report.replayed else CommitStatus.COMMITTED
+            return CommitResult(status, _versions(report.outcomes), cascaded=report.cascaded)
         match results := report.results:
             case [ThemisServerError() as error] if request.is_part and not (request.is_dry_run or self._is_closed):
                 result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
                 return CommitResult(CommitStatus.CONFLICT) if result is None else _result([result])
-        return _result(results)
+        return msgspec.structs.replace(_result(results), cascaded=report.cascaded)
 
     async def _large_step(self, request: Commit, provenance: Provenance) -> CommitResult:
         if request.step is LargeStep.OPEN:
@@ -294,7 +294,8 @@ class Committer:
             self.record.require_current(writes=True)
         with self._committing():
             self.is_committed = await large.commit(options, provenance)
-        return CommitResult(CommitStatus.COMMITTED if self.is_committed else CommitStatus.REPLAYED)
+        status = CommitStatus.COMMITTED if self.is_committed else CommitStatus.REPLAYED
+        return CommitResult(status, cascaded=large.cascaded)
 
     def _require_running(self) -> None:
         if self._is_closed or (self.time_limit is not None and self.time_limit.expired()):
@@ -305,7 +306,7 @@ class Committer:
             return options
         assert self.record is not None
         identity, value = self.record.identity(receipt.fingerprint), self.record.stamped(receipt.value)
-        return options._replace(identity=identity, value=value, pool=self.record.pool)
+        return options._replace(identity=identity, value=value, pool=self.record.pool, with_cascades=with_cascades)
 
     @contextmanager
     def _committing(self) -> Iterator[None]:
@@ -396,8 +397,9 @@ class Committer:
             return msgspec.structs.replace(report, replayed=False)  # only this very part can have used the key
         with self._committing():
             report = await self._service.run(context, items, options, provenance)
-            if report.replayed and items and report.value == options.value:  # its own attempt, whose answer was lost
-                report = msgspec.structs.replace(report, replayed=False, items=items)
+            if report.replayed and items and (cascaded := cascades_added(options.value, report.value)) is not None:
+                # It was its own attempt, whose answer was lost.
+                report = msgspec.structs.replace(report, replayed=False, items=items, cascaded=cascaded)
             self.is_committed = not report.replayed and (report.is_success or all(map(_has_succeeded, report.results)))
         return report
 

@@ -14,6 +14,7 @@ from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES
+from themis_server.storage.time_keys import is_time
 
 FIELDS_MAX: Final = 500
 _RANGES: Final = 4
@@ -25,6 +26,8 @@ ANY_REPLICA: Final = Consistency(Level.EVENTUAL)
 _KINDS: Final = {
     type(None): "null", bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object",
 }  # fmt: skip
+_TIME: Final = "time"
+"""Counted besides "string"."""
 _document: Final = msgspec.json.Decoder(dict[str, Any]).decode
 _Path = tuple[str | None, ...]
 """A path of attribute names; None stands for the elements of an array."""
@@ -38,6 +41,8 @@ class Field(NamedTuple):
     types: dict[str, int]
     names: list[str] | None
     """The attribute names of its path; None if it is inside an array."""
+    times: int = 0
+    """How many documents have it as an ISO 8601 date or time."""
 
 
 async def sample_fields_of(scanner: Scanner, handle: CollectionHandle, count: int) -> tuple[int, list[Field]]:
@@ -72,7 +77,8 @@ def fields_of(documents: Iterable[dict[str, Any]]) -> list[Field]:
 def _field(path: _Path, documents: int, types: Counter[str]) -> Field:
     text = "".join(["[*]" if name is None else f".{name}" for name in path]).removeprefix(".")
     names = [name for name in path if name is not None]
-    return Field(text, documents, dict(types.most_common()), None if None in path else names)
+    times = types.pop(_TIME, 0)
+    return Field(text, documents, dict(types.most_common()), None if None in path else names, times)
 
 
 def _walk_object(members: dict[str, Any], before: _Path, depth: int) -> Iterator[tuple[_Path, str]]:
@@ -82,6 +88,8 @@ def _walk_object(members: dict[str, Any], before: _Path, depth: int) -> Iterator
 
 def _walk_value(value: Any, path: _Path, depth: int) -> Iterator[tuple[_Path, str]]:
     yield path, _KINDS[type(value)]
+    if is_time(value):
+        yield path, _TIME
     if not depth:
         return
     if isinstance(value, dict):

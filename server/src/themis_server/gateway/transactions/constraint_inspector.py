@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Container, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Container, Sequence
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
@@ -122,7 +122,7 @@ class ConstraintInspector:
             members = {"constraint": key.name, "parent": reference.id}
             needs.references.append(ParentReference(key.fields, reference.parent, exists, members))
 
-    async def children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncIterator[list[Child]]:
+    async def children(self, removed: Sequence[bytes], written: Container[int]) -> AsyncGenerator[list[Child], None]:
         """Yield the children of documents in pages, as `WriteInspector.children` describes them."""
         try:
             async for page in self._children(removed, written):

@@ -28,6 +28,8 @@ class Report(msgspec.Struct, frozen=True):
     errors: Mapping[int, Failure] = {}
     buffered: Mapping[bytes, Write] = {}
     """The writes with their defaults, by entity key."""
+    cascaded: int = 0
+    """How many other documents foreign keys have deleted or changed; 0 for a replay."""
 
     @property
     def is_success(self) -> bool:

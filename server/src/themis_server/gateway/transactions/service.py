@@ -115,6 +115,12 @@ class Options(NamedTuple):
     """It is part of a large delete, so it may write what that has made read-only (see `cascades.guard`)."""
     pool: bytes = SERVER_POOL
     """Of the record under an `identity`, unless there is a key."""
+    with_cascades: Callable[[bytes, int], bytes] | None = None
+    """Adds to the `value` how many other documents foreign keys change."""
+
+    def recorded_value(self, cascaded: int) -> bytes:
+        """Return what a commit with this many cascaded writes records."""
+        return self.with_cascades(self.value, cascaded) if cascaded and self.with_cascades else self.value
 
 
 LargeDelete = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
@@ -326,9 +332,8 @@ class TransactionService:
             else:
                 await options.write_steps(transaction, items)
             await self.enforce(transaction)
-        if options.cascades_max is not None and (
-            len(transaction.changes.keys() - {item.entity_key for item in items}) > options.cascades_max
-        ):
+        cascaded = len(transaction.changes.keys() - map(_entity_key, items)) if transaction.changes else 0
+        if options.cascades_max is not None and cascaded > options.cascades_max:
             raise ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, "a deleted parent has new children")
         if positions and options.is_dry_run:
             async with self._admit(transaction, items):
@@ -337,7 +342,8 @@ class TransactionService:
             return None if request.failures else Report()
         identity = None if is_failed and options.identity is not None else _identity(request, transaction.anchor)
         errors = {at: Failure.of(one) for at, one in request.failures.items() if isinstance(one, ThemisServerError)}
-        recorded = Recorded(transaction.provenance.session, errors, b"" if is_failed else options.value)
+        value = b"" if is_failed else options.recorded_value(cascaded)
+        recorded = Recorded(transaction.provenance.session, errors, value)
 
         def reported(outcomes: Mapping[bytes, _Entry]) -> tuple[_Entry | Outcome, ...]:
             entries: list[_Entry | Outcome] = list(map(outcomes.get, map(_entity_key, items), repeat(_ABORTED)))
@@ -368,7 +374,8 @@ class TransactionService:
             provenance.session[shard_id] = max(version, provenance.session.get(shard_id, 0))
         if replayed and options.identity is not None:
             return Report(outcomes, True, recorded.value)
-        return Report(outcomes, replayed, recorded.value, items, recorded.errors, transaction.writes)
+        cascaded = 0 if replayed else cascaded
+        return Report(outcomes, replayed, recorded.value, items, recorded.errors, transaction.writes, cascaded)
 
     async def enforce(self, transaction: Transaction) -> None:
         """Apply the constraints to the buffered writes, until one of them rejects any."""

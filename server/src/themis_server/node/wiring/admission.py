@@ -27,6 +27,7 @@ JOB_OPERATIONS: Final = frozenset(
         "adminRestoreChunk",
         "adminRebalanceStatus",
         "getDetachedQuery",
+        "getExport",
         "getImport",
         "getJob",
         "getPlacement",

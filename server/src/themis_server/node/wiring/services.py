@@ -23,6 +23,7 @@ from themis_server.api.handlers.batch import BatchHandlers
 from themis_server.api.handlers.catalog import CatalogHandlers
 from themis_server.api.handlers.changes import ChangeHandlers
 from themis_server.api.handlers.cluster import ClusterHandlers
+from themis_server.api.handlers.delete_preview import DeletePreviewHandlers
 from themis_server.api.handlers.detached_queries import DetachedQueryHandlers
 from themis_server.api.handlers.documents import DocumentHandlers
 from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandlers
@@ -35,6 +36,7 @@ from themis_server.api.handlers.influxql import InfluxqlHandlers
 from themis_server.api.handlers.jobs import JobHandlers
 from themis_server.api.handlers.loads import LoadHandlers
 from themis_server.api.handlers.query import QueryHandlers
+from themis_server.api.handlers.query_settlement import SettlementHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
 from themis_server.api.handlers.search import SearchHandlers
@@ -307,6 +309,8 @@ def build_services(components: Components) -> Services:
         admin,
         aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
         DetachedQueryHandlers(detached_queries, aql.parser),
+        SettlementHandlers(gateway, aql.parser),
+        DeletePreviewHandlers(gateway, strict_json=limits.strict_json),
         documents := DocumentHandlers(
             gateway,
             DocumentRequestParser(aql.parser, rules),
@@ -328,7 +332,7 @@ def build_services(components: Components) -> Services:
         ),
         SavedQueryHandlers(gateway, changes, clock, strict_json=limits.strict_json),
         SavedQueryRowHandlers(gateway, SavedQueryRunner(forwarder, cluster_queries), aql.parser),
-        ExportHandlers(exports, gateway, lambda: _endpoint(components), clock, config),
+        ExportHandlers(exports, detached_queries, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
         TimeSeriesHandlers(gateway, appending, asking, downsampler, clock, strict_json=limits.strict_json),

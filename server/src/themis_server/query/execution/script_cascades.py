@@ -55,6 +55,7 @@ class ScriptCascades:
             executed = self._run.stats.writes_executed
             for pending in replayed.collections:
                 self._apply(pending)
+            self._run.stats.writes_cascaded += self._run.stats.writes_executed - executed
             self._run.stats.writes_executed, self._known = executed, list(self._writes.writes)
         return value
 

@@ -215,6 +215,7 @@ class AtomicPolicy:
             return decode_rows(json)
         result = self._send(commit)
         if result.status is CommitStatus.COMMITTED:
+            run.stats.writes_cascaded += result.cascaded
             return decode_rows(with_revisions(json, prefix, result.versions))
         self._writes.changed = [commit.writes[position] for position in result.changed]
         self._recover(result, journal, find_offenders)

@@ -122,6 +122,29 @@ def namespace_of(record: bytes) -> int:
     return _decode(record).namespace_created_ms if record else 0
 
 
+def with_cascades(record: bytes, count: int) -> bytes:
+    """Return a finished record that counts further cascaded writes, which only its commit finds."""
+    decoded = _decode(record)
+    assert decoded.result is not None
+    decoded.result.stats.writes_cascaded += count
+    return _encode(decoded)
+
+
+def cascades_added(sent: bytes, stored: bytes) -> int | None:
+    """Return the count that `with_cascades` made one record from another with; None if they are unrelated."""
+    if stored == sent:
+        return 0
+    if (before := result_of(sent)) is None or (after := result_of(stored)) is None:
+        return None
+    count = after.stats.writes_cascaded - before.stats.writes_cascaded
+    return count if with_cascades(sent, count) == stored else None
+
+
+def result_of(record: bytes) -> Result | None:
+    """Return the outcome in a stored record; None if its query writes in batches and has not ended."""
+    return _decode(record).result if record else None
+
+
 def compress_rows(json: Iterable[bytes]) -> bytes | None:
     """Compress the pieces of a JSON array of rows for a `Result`; None if they exceed the record's size limit."""
     compressor, packed = zlib.compressobj(1), bytearray()

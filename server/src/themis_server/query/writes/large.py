@@ -125,6 +125,7 @@ class LargePolicy(AtomicPolicy):
                 result = self._send(replace(commit, receipt=receipt))
         self._is_open = False
         if result.status is CommitStatus.COMMITTED:
+            run.stats.writes_cascaded += result.cascaded
             return rows
         if result.refusals and self._reads.is_serializable:
             self._require_current(reads)

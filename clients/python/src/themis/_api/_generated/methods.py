@@ -1298,6 +1298,7 @@ class AdminMethods(Methods):
         title: str | None = None,
         params: dict[str, Any] | None = None,
         view: QueryView | None = None,
+        if_version: int | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -1312,11 +1313,15 @@ class AdminMethods(Methods):
             title: Its display title. Default: its name.
             params: The initial values of its bind parameters.
             view: Its preferred view. Default: a table.
+            if_version: Fail with precondition_failed unless the saved query has this `version`; 0 requires that there
+                is none.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             Conflict: The namespace has reached its limit of saved queries. The request does not fit an unfinished
                 schema change, or other work on its collections. Nothing was changed.
+            PreconditionFailed: If-Match or If-None-Match failed when the write was applied, or If-Match failed on a
+                read. `version` is the current version, or null if there is no entity.
         """
         return self._run(
             call_operation(
@@ -1332,6 +1337,7 @@ class AdminMethods(Methods):
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
+                    if_version=if_version,
                 ),
                 key=idempotency_key,
             )
@@ -1629,7 +1635,8 @@ class AdminMethods(Methods):
     def detached_queries(self, *, timeout: float | None = None) -> DetachedQueryList:
         """List the running and recently finished detached queries.
 
-        Covers all responding nodes; `missing` lists the others.
+        A query stays listed for an hour after its end, also if its node restarts. `missing` lists the nodes that did
+        not respond.
         """
         return self._run(call_operation(self._core, "listDetachedQueries", DetachedQueryList, timeout))
 

@@ -11,5 +11,6 @@ then on the root and its descendants can only be deleted.
     traversal    visits the descendants, children first
     preflight    the visitor that finds what would refuse the delete
     deleter      the visitor that writes
+    preview      counts the documents that a delete would reach
     ancestry     finds the ancestor with which a document is deleted
 """

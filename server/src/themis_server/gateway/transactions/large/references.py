@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Mapping
 from functools import partial
+from typing import Final
 
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.shards.operations import Shards
@@ -19,8 +20,11 @@ from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import RowChange, Transaction
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.query.buffers.compact import ABSENT, KeyTable
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
+
+_KEY_BYTES: Final = 20
 
 
 class DeferredReferences:
@@ -45,6 +49,11 @@ class DeferredReferences:
         """The deleted ones, level by level."""
         self._children = KeyList()
         """Those whose new references have yet to be checked."""
+        self._changed_children = KeyTable(None, _KEY_BYTES)
+        """Several writes can reach one child, which counts once."""
+        self._is_cascading = False
+        self.cascaded = 0
+        """How many documents only the referential actions have changed."""
 
     async def enforce(self, piece: Transaction) -> None:
         """Check the new references of a piece, unless a later one may add or delete their parents."""
@@ -58,13 +67,19 @@ class DeferredReferences:
                 self._children.append(key, change.origin)
 
     def record(self, staged: Mapping[bytes, RowChange]) -> None:
-        """Note the deleted parents among staged changes."""
+        """Note the deleted parents and the changed children among staged changes."""
         for key, change in staged.items():
+            if self._may_be_reached(change.collection) and self._changed_children.put(key, 0) == ABSENT:
+                self.cascaded += self._is_cascading
             if change.after is None and change.before is not None and change.collection.id in self.keys.by_parent:
                 self._parents.append(key, change.origin)
 
+    def _may_be_reached(self, collection: Collection) -> bool:
+        return self.has_deletes and collection.id in self.keys.by_child
+
     async def finish(self) -> None:
         """Stage the referential actions and check the deferred references, once all requested writes are staged."""
+        self._is_cascading = True
         for action in (OnDelete.CASCADE, OnDelete.SET_NULL, OnDelete.RESTRICT):
             for deleted in self._parents.batches():
                 await self._act(action, deleted)

@@ -98,6 +98,11 @@ class LargeTransaction:
         self._renewals: asyncio.Task[None] | None = None
         self._is_busy = self._is_canceled = False
 
+    @property
+    def cascaded(self) -> int:
+        """How many other documents foreign keys delete or change, once it is finished."""
+        return self._references.cascaded
+
     async def open(self, written: Sequence[int], locked: Sequence[int] = ()) -> None:
         """Join the shards of the collections that it will write, which keeps their ranges from moving away.
 
@@ -155,7 +160,7 @@ class LargeTransaction:
             self._validate(options.reads)
             await whole.stage_intents(self._coordinator.participants, collections=sorted(self._changed), seals=True)
             self._require_active()
-            recorded = Recorded(whole.provenance.session, value=options.value)
+            recorded = Recorded(whole.provenance.session, value=options.recorded_value(self.cascaded))
             receipt = None if identity is None else self._service.receipt(identity, outcomes, recorded, options.pool)
             if (committed := await whole.commit(None if receipt is None else lambda _: receipt)) is None:
                 raise RefusedItemsError(whole.failures)

@@ -1442,7 +1442,8 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * <p>It is visible to all readers of the namespace. The query is neither validated nor run.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT},
-   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link ErrorCode#PRECONDITION_FAILED}, or an error
+   * common to all calls.
    *
    * @param name the name of the saved query
    * @param query its text
@@ -1458,6 +1459,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.member("title", arguments.title(), null);
     request.member("params", arguments.params(), null);
     request.member("view", arguments.view(), null);
+    request.member("if_version", arguments.ifVersion(), null);
     return run(() -> request.send(core(), SavedQuery.class));
   }
 
@@ -1861,7 +1863,8 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Lists the running and recently finished detached queries.
    *
-   * <p>Covers all responding nodes; {@code missing} lists the others.
+   * <p>A query stays listed for an hour after its end, also if its node restarts. {@code missing}
+   * lists the nodes that did not respond.
    *
    * @param options the call options
    * @return detached queries of several nodes

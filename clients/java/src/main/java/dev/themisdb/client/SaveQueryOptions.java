@@ -20,11 +20,13 @@ public final class SaveQueryOptions {
   private final @Nullable String title;
   private final @Nullable ObjectNode params;
   private final @Nullable QueryView view;
+  private final @Nullable Long ifVersion;
 
   private SaveQueryOptions(Builder builder) {
     title = builder.title;
     params = builder.params;
     view = builder.view;
+    ifVersion = builder.ifVersion;
   }
 
   /**
@@ -63,12 +65,23 @@ public final class SaveQueryOptions {
     return view;
   }
 
+  /**
+   * Fail with precondition_failed unless the saved query has this {@code version}; 0 requires that
+   * there is none.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Long ifVersion() {
+    return ifVersion;
+  }
+
   /** A builder for {@link SaveQueryOptions}. */
   public static final class Builder {
 
     private @Nullable String title;
     private @Nullable ObjectNode params;
     private @Nullable QueryView view;
+    private @Nullable Long ifVersion;
 
     private Builder() {}
 
@@ -102,6 +115,18 @@ public final class SaveQueryOptions {
      */
     public Builder view(QueryView view) {
       this.view = view;
+      return this;
+    }
+
+    /**
+     * Fail with precondition_failed unless the saved query has this {@code version}; 0 requires
+     * that there is none.
+     *
+     * @param ifVersion the value
+     * @return this builder
+     */
+    public Builder ifVersion(long ifVersion) {
+      this.ifVersion = ifVersion;
       return this;
     }
 

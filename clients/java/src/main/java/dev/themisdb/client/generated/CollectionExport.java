@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single-use download of a collection.
@@ -17,14 +19,17 @@ import java.util.Objects;
  * @param path the URL path on the responding node
  * @param url the full URL, with that node's endpoint
  * @param fileName the download's file name
+ * @param exportId the id for {@code getExport} and {@code cancelExport}; null if absent
  * @param expiresAt the deadline for starting the download
  * @param notes what an import of the file would not restore
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionExport(
     @JsonProperty(value = "path", required = true) String path,
     @JsonProperty(value = "url", required = true) String url,
     @JsonProperty(value = "file_name", required = true) String fileName,
+    @JsonProperty("export_id") @Nullable String exportId,
     @JsonProperty(value = "expires_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
@@ -36,6 +41,7 @@ public record CollectionExport(
    * @param path the URL path on the responding node
    * @param url the full URL, with that node's endpoint
    * @param fileName the download's file name
+   * @param exportId the id for {@code getExport} and {@code cancelExport}; null if absent
    * @param expiresAt the deadline for starting the download
    * @param notes what an import of the file would not restore
    */
@@ -56,6 +62,8 @@ public record CollectionExport(
   public String toString() {
     return "CollectionExport[path=..., url=..., fileName="
         + fileName
+        + ", exportId="
+        + exportId
         + ", expiresAt="
         + expiresAt
         + ", notes="

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a collection export.
+ * The format of an export of stored rows.
  *
  * @param format the format of the file. Default: ndjson; null if absent
  * @param fileName the download's file name. Default: the collection's name, with the format as

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     are lower bounds
  * @param documentsRead how many documents it has read; an estimate until it has succeeded
  * @param writesExecuted how many documents it has written
+ * @param writesCascaded as in {@code QueryStats}, once it has succeeded; null if absent
  * @param rows how many rows it has produced
  * @param warnings its warnings
  * @param error why it has not succeeded; null if absent
@@ -46,6 +47,7 @@ public record DetachedQuery(
     @JsonProperty(value = "state", required = true) String state,
     @JsonProperty(value = "documents_read", required = true) long documentsRead,
     @JsonProperty(value = "writes_executed", required = true) long writesExecuted,
+    @JsonProperty("writes_cascaded") @Nullable Long writesCascaded,
     @JsonProperty(value = "rows", required = true) long rows,
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
     @Nullable ItemError error) {
@@ -63,6 +65,7 @@ public record DetachedQuery(
    *     counts are lower bounds
    * @param documentsRead how many documents it has read; an estimate until it has succeeded
    * @param writesExecuted how many documents it has written
+   * @param writesCascaded as in {@code QueryStats}, once it has succeeded; null if absent
    * @param rows how many rows it has produced
    * @param warnings its warnings
    * @param error why it has not succeeded; null if absent

@@ -3,12 +3,14 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single-use download of a query's rows.
@@ -16,14 +18,17 @@ import java.util.Objects;
  * @param path the URL path on the responding node
  * @param url the full URL, with that node's endpoint
  * @param fileName the download's file name
+ * @param exportId the id for {@code getExport} and {@code cancelExport}; null if absent
  * @param queryId the id of the query, by which it is listed and stopped
  * @param expiresAt the deadline for starting the download
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record FileExport(
     @JsonProperty(value = "path", required = true) String path,
     @JsonProperty(value = "url", required = true) String url,
     @JsonProperty(value = "file_name", required = true) String fileName,
+    @JsonProperty("export_id") @Nullable String exportId,
     @JsonProperty(value = "query_id", required = true) String queryId,
     @JsonProperty(value = "expires_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
@@ -35,6 +40,7 @@ public record FileExport(
    * @param path the URL path on the responding node
    * @param url the full URL, with that node's endpoint
    * @param fileName the download's file name
+   * @param exportId the id for {@code getExport} and {@code cancelExport}; null if absent
    * @param queryId the id of the query, by which it is listed and stopped
    * @param expiresAt the deadline for starting the download
    */
@@ -55,6 +61,8 @@ public record FileExport(
   public String toString() {
     return "FileExport[path=..., url=..., fileName="
         + fileName
+        + ", exportId="
+        + exportId
         + ", queryId="
         + queryId
         + ", expiresAt="

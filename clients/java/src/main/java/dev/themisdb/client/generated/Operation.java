@@ -568,6 +568,20 @@ public enum Operation {
       Routing.ANY,
       true),
 
+  /** Count the documents that a delete would reach through foreign keys. */
+  PREVIEW_DELETE(
+      "previewDelete",
+      "POST",
+      "/namespaces/{namespace}/collections/{collection}/delete-preview",
+      List.of("namespace", "collection"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Sample documents to discover their fields. */
   SAMPLE_FIELDS(
       "sampleFields",
@@ -1255,6 +1269,20 @@ public enum Operation {
       Routing.ANY,
       false),
 
+  /** Learn what a query has written, after its response was lost. */
+  SETTLE_QUERY(
+      "settleQuery",
+      "POST",
+      "/query/settle",
+      List.of(),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Fetch the next rows of a query. */
   QUERY_NEXT(
       "queryNext",
@@ -1434,6 +1462,48 @@ public enum Operation {
       List.of("application/json"),
       "application/json",
       List.of(201),
+      Routing.ANY,
+      true),
+
+  /** Create a download URL for the rows of a detached query that has succeeded. */
+  EXPORT_DETACHED_QUERY(
+      "exportDetachedQuery",
+      "POST",
+      "/query/detached/{query_id}/exports",
+      List.of("query_id"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(201),
+      Routing.ANY,
+      true),
+
+  /** Get the progress of a download, or why it failed. */
+  GET_EXPORT(
+      "getExport",
+      "GET",
+      "/exports/{export_id}",
+      List.of("export_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Cancel an export. */
+  CANCEL_EXPORT(
+      "cancelExport",
+      "DELETE",
+      "/exports/{export_id}",
+      List.of("export_id"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
       Routing.ANY,
       true),
 

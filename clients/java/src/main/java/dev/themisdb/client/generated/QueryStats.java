@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * A query's execution statistics.
  *
  * @param writesExecuted how many documents it wrote
+ * @param writesCascaded how many other documents its foreign keys deleted or changed. Absent if
+ *     none, in an open transaction, and if it wrote in batches; null if absent
  * @param writesIgnored how many writes it skipped, as its options allow
  * @param documentsScanned how many documents it read in scans
  * @param documentsLookedUp how many documents it read by their keys
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryStats(
     @JsonProperty(value = "writes_executed", required = true) long writesExecuted,
+    @JsonProperty("writes_cascaded") @Nullable Long writesCascaded,
     @JsonProperty(value = "writes_ignored", required = true) long writesIgnored,
     @JsonProperty(value = "documents_scanned", required = true) long documentsScanned,
     @JsonProperty(value = "documents_looked_up", required = true) long documentsLookedUp,

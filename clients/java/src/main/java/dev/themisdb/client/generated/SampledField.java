@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param documents how many sampled documents have it
  * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
  *     {@code string}, {@code array}, {@code object}
+ * @param times how many have it as a string that is an ISO 8601 date or time; absent if none; null
+ *     if absent
  * @param names the member names along its path; absent if the path enters an array. Names may
  *     contain dots, so two fields may have the same path; null if absent
  */
@@ -26,6 +28,7 @@ public record SampledField(
     @JsonProperty(value = "path", required = true) String path,
     @JsonProperty(value = "documents", required = true) long documents,
     @JsonProperty(value = "types", required = true) ObjectNode types,
+    @Nullable Long times,
     @Nullable List<String> names) {
   /**
    * Validates required fields and copies lists.
@@ -34,6 +37,8 @@ public record SampledField(
    * @param documents how many sampled documents have it
    * @param types how many have it with each type: {@code null}, {@code boolean}, {@code number},
    *     {@code string}, {@code array}, {@code object}
+   * @param times how many have it as a string that is an ISO 8601 date or time; absent if none;
+   *     null if absent
    * @param names the member names along its path; absent if the path enters an array. Names may
    *     contain dots, so two fields may have the same path; null if absent
    */

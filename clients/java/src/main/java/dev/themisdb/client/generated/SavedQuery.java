@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A saved query.
@@ -20,8 +22,10 @@ import java.util.Objects;
  * @param params the initial values of its bind parameters
  * @param view its preferred view
  * @param changedAt when it was saved last
+ * @param version it grows with every save; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record SavedQuery(
     @JsonProperty(value = "name", required = true) String name,
     @JsonProperty(value = "title", required = true) String title,
@@ -31,7 +35,8 @@ public record SavedQuery(
     @JsonProperty(value = "changed_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
-        Instant changedAt) {
+        Instant changedAt,
+    @Nullable Long version) {
   /**
    * Validates required fields and copies lists.
    *
@@ -41,6 +46,7 @@ public record SavedQuery(
    * @param params the initial values of its bind parameters
    * @param view its preferred view
    * @param changedAt when it was saved last
+   * @param version it grows with every save; null if absent
    */
   public SavedQuery {
     Objects.requireNonNull(name, "name");

@@ -1,0 +1,38 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress or the outcome of an export.
+ *
+ * @param exportId its id
+ * @param state {@code waiting}: its URL has not been fetched yet
+ * @param bytesSent how much of the file has been sent
+ * @param error why it failed; null if absent
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record ExportStatus(
+    @JsonProperty(value = "export_id", required = true) String exportId,
+    @JsonProperty(value = "state", required = true) String state,
+    @JsonProperty(value = "bytes_sent", required = true) long bytesSent,
+    @Nullable String error) {
+  /**
+   * Validates required fields and copies lists.
+   *
+   * @param exportId its id
+   * @param state {@code waiting}: its URL has not been fetched yet
+   * @param bytesSent how much of the file has been sent
+   * @param error why it failed; null if absent
+   */
+  public ExportStatus {
+    Objects.requireNonNull(exportId, "export_id");
+    Objects.requireNonNull(state, "state");
+  }
+}
