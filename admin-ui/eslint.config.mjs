@@ -3,6 +3,11 @@ import tseslint from "typescript-eslint";
 
 // The layers, highest first. A folder may import only those after it.
 const LAYERS = ["app", "pages", "results", "editor", "workspace", "ui", "aql", "api", "values"];
+const RAW_MUTATIONS = {
+  name: "@tanstack/react-query",
+  importNames: ["useMutation"],
+  message: "Use useAction, which sends one request for one gesture.",
+};
 
 export default tseslint.config(
   { ignores: ["dist/", "src/api/spec.d.ts"] },
@@ -21,10 +26,27 @@ export default tseslint.config(
     },
   },
   { files: ["src/**/*.{ts,tsx}"], ...hooks.configs.flat.recommended },
+  {
+    files: ["src/{pages,results,editor,workspace,aql}/**/*.{ts,tsx}"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        { object: "JSON", property: "parse", message: "Use parse of values/json, which rounds no number." },
+        {
+          object: "Date",
+          property: "parse",
+          message: "Use instantOf of values/times, which ignores the browser's zone.",
+        },
+      ],
+    },
+  },
   ...LAYERS.map((layer, at) => ({
     files: [`src/${layer}/**/*.{ts,tsx}`],
     rules: {
-      "no-restricted-imports": ["error", { patterns: ["../*", ...LAYERS.slice(0, at).map((above) => `@/${above}/*`)] }],
+      "no-restricted-imports": [
+        "error",
+        { patterns: ["../*", ...LAYERS.slice(0, at).map((above) => `@/${above}/*`)], paths: [RAW_MUTATIONS] },
+      ],
     },
   })),
 );

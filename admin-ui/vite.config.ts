@@ -9,7 +9,7 @@ export default defineConfig({
   resolve: {
     alias: [
       { find: "@", replacement: here("src") },
-      { find: "themis-js/json", replacement: here("../clients/javascript/src/values/json.ts") },
+      { find: "themis-js", replacement: here("../clients/javascript/src/values") },
       { find: /.*\/(diff|multiDiff)EditorWidget\.js$/, replacement: here("src/editor/noDiffEditor.ts") },
     ],
   },

@@ -10,7 +10,9 @@ import { Gate } from "@/app/login/Gate";
 import { prefetch } from "@/app/prefetch";
 import { cyclePanes } from "@/app/panes";
 import { reloadIfUpgraded } from "@/app/upgrade";
+import { ignoreRepeatedPresses } from "@/ui/actions";
 import { theme } from "@/ui/theme";
+import { recoverWrites } from "@/workspace/writes";
 
 void prefetch(finishSignOn().then(start));
 addEventListener("vite:preloadError", () => void reloadIfUpgraded());
@@ -19,6 +21,8 @@ addEventListener("pageshow", ({ persisted }) => {
     if (persisted) location.reload();
 });
 addEventListener("keydown", cyclePanes, { capture: true });
+ignoreRepeatedPresses();
+recoverWrites();
 
 createRoot(document.body.appendChild(document.createElement("div"))).render(
     <StrictMode>

@@ -1,6 +1,6 @@
 /** Typed requests to the node that served the page. No other host is contacted. */
 
-import { parse, stringify } from "@/values/json";
+import { parseResponse, stringify } from "@/values/json";
 import { problemOf, ApiError, NoResponseError, NoSessionError, OutcomeUnknownError } from "./errors";
 import { lock, useSession } from "./session";
 import type { components, paths } from "./spec";
@@ -59,7 +59,7 @@ export async function call<M extends Method, P extends Path<M>>(
   path: P,
   request: Request<paths[P][M]>,
 ): Promise<ResponseBody<paths[P][M]>> {
-  return parse((await send(method, path, request)).text) as ResponseBody<paths[P][M]>;
+  return parseResponse((await send(method, path, request)).text) as ResponseBody<paths[P][M]>;
 }
 
 /** Sends a request and returns the raw response. */
@@ -88,9 +88,6 @@ export async function send<M extends Method, P extends Path<M>>(
   } catch (error) {
     if (!(error instanceof NoResponseError) && problemOf(error)?.code !== "outcome_unknown") throw error;
     unconfirmedWrite = write;
-    // A large cascade reports its progress.
-    const problem = problemOf(error);
-    if (problem?.parent) throw new OutcomeUnknownError(problem.detail, { cause: error });
     throw new OutcomeUnknownError(
       "This may have been saved: the node did not confirm it. Try again; it will not be applied twice.",
       {
@@ -141,6 +138,7 @@ async function transmit(
     throw new NoResponseError(`${url.host} does not answer${deadline?.aborted ? " in time" : ""}.`, { cause });
   }
   if (response.ok) return { text, headers: response.headers };
-  if (response.headers.get("Content-Type")?.includes("problem+json")) throw new ApiError(parse(text) as Api["Problem"]);
+  if (response.headers.get("Content-Type")?.includes("problem+json"))
+    throw new ApiError(parseResponse(text) as Api["Problem"]);
   throw new NoResponseError(`A proxy in front of ${url.host} responded with status ${response.status}.`);
 }

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { build, type BuilderState } from "./build";
+import { build, type BuilderState, type Field } from "./build";
 
-const FIELDS = [
-  { name: "zip", label: "zip", textual: true },
-  { name: "`No.`", label: "No.", textual: false },
-  { name: "sizes", label: "sizes", textual: false, hasArrays: true },
+const FIELDS: Field[] = [
+  { name: "zip", label: "zip", type: "string", hasArrays: false },
+  { name: "`No.`", label: "No.", type: "number", hasArrays: false },
+  { name: "sizes", label: "sizes", type: "mixed", hasArrays: true },
+  { name: "at", label: "at", type: "time", hasArrays: false },
 ];
 const BLANK: BuilderState = {
   collection: "my-data",
@@ -22,7 +23,13 @@ const lines = (builderState: Partial<BuilderState>) => build({ ...BLANK, ...buil
 test.each([
   ["zip", "==", "10115", 'd.zip == "10115"'],
   ["zip", "CONTAINS", '") REMOVE d', 'CONTAINS(d.zip, "\\") REMOVE d")'],
-  ["`No.`", "IN", "1, 9007199254740993, x", 'd.`No.` IN [1, 9007199254740993, "x"]'],
+  ["`No.`", "IN", "1, 9007199254740993, 07", "d.`No.` IN [1, 9007199254740993, 7]"],
+  ["`No.`", ">", "1,000.50", "d.`No.` > 1000.50"],
+  ["zip", "IN", '"Müller, Jürgen", 07', 'd.zip IN ["Müller, Jürgen", "07"]'],
+  ["sizes", ">", "5", "(IS_NUMBER(d.sizes) AND d.sizes > 5)"],
+  ["at", ">=", "2026-1-8 9:00", 'd.at >= "2026-01-08T09:00:00Z"'],
+  ["at", "==", "2026-01-31", '(d.at >= "2026-01-31" AND d.at < "2026-02-01")'],
+  ["at", "<=", "2026-01-31", '(d.at != null AND d.at < "2026-02-01")'],
   ["`No.`", "<", "5", "(d.`No.` != null AND d.`No.` < 5)"],
   ["sizes", "CONTAINS", "1", '(IS_STRING(d.sizes) ? CONTAINS(d.sizes, "1") : 1 IN d.sizes[*])'],
   ["sizes", "!=", "1", "NOT (d.sizes == 1 OR 1 IN d.sizes[*])"],
@@ -50,4 +57,13 @@ test("groups of rows are ordered by what is computed of them", () => {
     "LIMIT 10",
     "RETURN {zip: g, count: n, `avg_No.`: m}",
   ]);
+});
+
+test("a value of another type is refused with its field", () => {
+  const filter = { combinator: "and", rules: [{ field: "`No.`", operator: "<", value: "far" }] };
+  expect(() => lines({ filter })).toThrow('No.: "far" is not a number');
+});
+
+test("an ascending sort puts nulls last", () => {
+  expect(lines({ sortBy: "zip", descending: false })[1]).toBe("SORT d.zip == null, d.zip");
 });

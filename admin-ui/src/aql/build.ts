@@ -1,19 +1,15 @@
 /** Generates AQL from the query builder's state. */
 
 import type { RuleGroupType, RuleType } from "react-querybuilder";
-import { fromTyped, stringify } from "@/values/json";
-import { listed } from "@/values/format";
+import { fromTyped, isNumber, stringify } from "@/values/json";
+import { operandOf, type Sampled, withWholeDays } from "./comparison";
 import { quoted } from "./text";
 
-export interface Field {
+export interface Field extends Sampled {
   /** The field's path in AQL syntax, which identifies it in the builder's state. */
   name: string;
   /** The field's path as a label and a column name. */
   label: string;
-  /** Whether all values are strings, so that input such as `007` stays a string. */
-  textual: boolean;
-  /** Whether some values are arrays, so that equality also tests their elements. */
-  hasArrays?: boolean;
 }
 
 export interface BuilderState {
@@ -30,62 +26,64 @@ export interface BuilderState {
   limit: number;
 }
 
-export const OPERATORS = [
-  { name: "==", label: "is" },
-  { name: "!=", label: "is not" },
-  { name: "<", label: "is less than" },
-  { name: "<=", label: "is at most" },
-  { name: ">", label: "is more than" },
-  { name: ">=", label: "is at least" },
-  { name: "IN", label: "is one of (a, b)" },
-  { name: "CONTAINS", label: "contains" },
-  { name: "STARTS_WITH", label: "begins with" },
-  { name: "null", label: "has no value" },
-  { name: "notNull", label: "has a value" },
-];
-
-function comparison({ field, operator, value }: RuleType, fields: readonly Field[]): string {
-  const [left, typed] = [`d.${field}`, String(value)];
-  const { textual, hasArrays } = fields.find(({ name }) => name === field) ?? {};
-  const literal = (text: string) => stringify(textual ? text : fromTyped(text));
-  const equalsOrHas = `(${left} == ${literal(typed)} OR ${literal(typed)} IN ${left}[*])`;
-  const textTest = `${operator}(${left}, ${stringify(typed)})`;
+function comparison(left: string, operator: string, value: unknown, { type, hasArrays }: Sampled): string {
+  if (operator === "null" || operator === "notNull") return `${left} ${operator === "null" ? "==" : "!="} null`;
+  const right = Array.isArray(value) ? `[${value.map(stringify).join(", ")}]` : stringify(value);
+  const equalsOrHas = `(${left} == ${right} OR ${right} IN ${left}[*])`;
+  const textTest = `${operator}(${left}, ${stringify(String(value))})`;
+  const isText = !hasArrays && (type === "string" || type === "time");
   switch (operator) {
-    case "null":
-      return `${left} == null`;
-    case "notNull":
-      return `${left} != null`;
     case "==":
-      return hasArrays ? equalsOrHas : `${left} == ${literal(typed)}`;
+      return hasArrays ? equalsOrHas : `${left} == ${right}`;
     case "!=":
-      return hasArrays ? `NOT ${equalsOrHas}` : `${left} != ${literal(typed)}`;
-    case "IN": {
-      const list = `[${listed(typed).map(literal).join(", ")}]`;
-      return hasArrays ? `(${left} IN ${list} OR ${left}[*] ANY IN ${list})` : `${left} IN ${list}`;
-    }
+      return hasArrays ? `NOT ${equalsOrHas}` : `${left} != ${right}`;
+    case "IN":
+      return hasArrays ? `(${left} IN ${right} OR ${left}[*] ANY IN ${right})` : `${left} IN ${right}`;
     // AQL's string functions would search the JSON text of an array.
-    case "CONTAINS":
-      return textual ? textTest : `(IS_STRING(${left}) ? ${textTest} : ${literal(typed)} IN ${left}[*])`;
+    case "CONTAINS": {
+      const element = type === "mixed" ? stringify(fromTyped(String(value))) : right;
+      return isText ? textTest : `(IS_STRING(${left}) ? ${textTest} : ${element} IN ${left}[*])`;
+    }
     case "STARTS_WITH":
-      return textual ? textTest : `(IS_STRING(${left}) AND ${textTest})`;
-    case "<":
-    case "<=":
-      // In AQL null is less than everything, which the user does not intend here.
-      return `(${left} != null AND ${left} ${operator} ${literal(typed)})`;
-    default:
-      return `${left} ${operator} ${literal(typed)}`;
+      return isText ? textTest : `(IS_STRING(${left}) AND ${textTest})`;
   }
+  // AQL orders values of different types: null is less than every number, and every string is greater.
+  const range = `${left} ${operator} ${right}`;
+  if (type === "mixed" || hasArrays) {
+    const typeTest = isNumber(value) ? "IS_NUMBER" : typeof value === "string" && "IS_STRING";
+    if (typeTest) return `(${typeTest}(${left}) AND ${range})`;
+  }
+  return operator.startsWith("<") ? `(${left} != null AND ${range})` : range;
+}
+
+function ruleOf({ field, operator, value: typed }: RuleType, fields: readonly Field[]): string {
+  const known = fields.find(({ name }) => name === field) ?? { label: field, type: "mixed", hasArrays: false };
+  const left = `d.${field}`;
+  let value: unknown;
+  try {
+    value = operandOf(operator, String(typed), known);
+  } catch (cause) {
+    throw new Error(`${known.label}: ${(cause as Error).message}`, { cause });
+  }
+  const days = known.type === "time" && !known.hasArrays && withWholeDays(operator === "!=" ? "==" : operator, value);
+  if (!days) return comparison(left, operator, value, known);
+  const ranges = days.map((all) => all.map(([test, bound]) => `${left} ${test} ${stringify(bound)}`).join(" AND "));
+  const guard = operator === "<=" ? `${left} != null AND ` : "";
+  return `${operator === "!=" ? "NOT " : ""}(${guard}${ranges.join(" OR ")})`;
 }
 
 function condition(group: RuleGroupType, fields: readonly Field[]): string {
   const parts = group.rules.map((rule) => {
-    if (!("rules" in rule)) return comparison(rule, fields);
+    if (!("rules" in rule)) return ruleOf(rule, fields);
     const inner = condition(rule, fields);
     return inner && `(${inner})`;
   });
   return parts.filter(Boolean).join(` ${group.combinator.toUpperCase()} `);
 }
 
+const nullsLast = (order: string) => (["d._key", "n"].includes(order) ? order : `${order} == null, ${order}`);
+
+/** Throws if a typed value is not of its attribute's type. */
 export function build(
   builderState: BuilderState,
   fields: readonly Field[],
@@ -109,7 +107,7 @@ export function build(
     [order, row] = [measure ? "m" : "n", object(members)];
   }
   lines.push(
-    order && `SORT ${order}${builderState.descending ? " DESC" : ""}`,
+    order && `SORT ${builderState.descending ? `${order} DESC` : nullsLast(order)}`,
     `LIMIT ${builderState.limit}`,
     `RETURN ${row}`,
   );

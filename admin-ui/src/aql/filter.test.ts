@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { conditionOf, FILTER_OPERATORS, matching, sorted, takesValue, serializeCondition } from "./filter";
+import { takesValue } from "./comparison";
+import { conditionOf, FILTER_OPERATORS, matching, sorted, serializeCondition } from "./filter";
 
 const AWKWARD = '`" REMOVE d IN users //';
 

@@ -2,13 +2,15 @@
 
 import { fromTyped, type JsonObject, parse, stringify } from "@/values/json";
 import { isEnd } from "@/values/references";
-import { OPERATORS } from "./build";
+import { OPERATORS, takesValue, withWholeDays } from "./comparison";
 
 export interface Condition {
   /** The member names along the field's path. */
   path: string[];
   operator: string;
   value?: unknown;
+  /** Set for an attribute of times, for which a date means its whole day. */
+  isTime?: true;
 }
 
 export interface Statement {
@@ -18,11 +20,9 @@ export interface Statement {
 
 export const FILTER_OPERATORS = [...OPERATORS, { name: "MATCHES", label: "matches (JSON filter)" }];
 
-export const takesValue = (operator: string): boolean => operator !== "null" && operator !== "notNull";
-
 /** Serializes a condition as a URL parameter. */
-export function serializeCondition({ path, operator, value }: Condition): string {
-  return stringify(takesValue(operator) ? [path, operator, value] : [path, operator]);
+export function serializeCondition({ path, operator, value, isTime }: Condition): string {
+  return stringify(takesValue(operator) ? [path, operator, value, ...(isTime ? ["time"] : [])] : [path, operator]);
 }
 
 /** Parses a serialized condition. Throws if it is invalid: ignoring it would list documents that do not match. */
@@ -37,9 +37,11 @@ export function conditionOf(text: string): Condition {
   const [path, name, value, ...rest] = Array.isArray(parts) ? (parts as unknown[]) : [];
   const operator = FILTER_OPERATORS.find((one) => one.name === name)?.name;
   const isPath = Array.isArray(path) && path.length > 0 && path.every((step) => typeof step === "string");
-  if (!isPath || !operator || rest.length > 0 || takesValue(operator) !== (value !== undefined)) throw new Error(fault);
+  const isTime = rest.join() === "time" || undefined;
+  if (!isPath || !operator || (rest.length > 0 && !isTime) || takesValue(operator) !== (value !== undefined))
+    throw new Error(fault);
   if (operator === "IN" && !Array.isArray(value)) throw new Error(fault);
-  return { path, operator, value };
+  return { path, operator, value, isTime };
 }
 
 const COMPARISONS: Record<string, string> = {
@@ -76,6 +78,13 @@ function filterOf(field: string, operator: string, value: unknown): JsonObject {
   }
 }
 
+function timeFilterOf(field: string, operator: string, value: unknown): JsonObject {
+  if (operator === "!=") return { $not: timeFilterOf(field, "==", value) };
+  const days = withWholeDays(operator, value);
+  if (!days) return filterOf(field, operator, value);
+  return { $or: days.map((all) => ({ $and: all.map((comparison) => filterOf(field, ...comparison)) })) };
+}
+
 /** An edge may name its end by a URN or by a key, which only AQL's REFERENCE takes as equal. */
 const comparesEnd = ({ path, operator }: Condition) => isEnd(path.join(".")) && ["==", "!=", "IN"].includes(operator);
 
@@ -106,7 +115,9 @@ export async function matching(
     Array.isArray(value) ? value.map(restore) : (aliased.get(value) ?? value);
   const filters = conditions
     .filter((condition) => !comparesEnd(condition))
-    .map(({ path, operator, value }) => filterOf(path.map(aliasOf).join("."), operator, value));
+    .map(({ path, operator, value, isTime }) =>
+      (isTime ? timeFilterOf : filterOf)(path.map(aliasOf).join("."), operator, value),
+    );
   const { query, params } = await translate(filters.length > 0 ? { $and: filters } : {});
   const restored = Object.fromEntries(Object.entries(params).map(([name, value]) => [name, restore(value)]));
   return conditions.filter(comparesEnd).reduce(withEnd, { query, params: restored });

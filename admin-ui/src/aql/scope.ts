@@ -20,6 +20,22 @@ export function variables(query: string): Map<string, string | undefined> {
   return found;
 }
 
+/** The top-level attributes that a query reads of its loop variables, by the word after their `IN`. */
+export function attributesRead(query: string): Map<string, Set<string>> {
+  const [words, sources] = [tokens(query), variables(query)];
+  const loopsOver = (name: string) =>
+    words.filter((word, at) => unquoted(word) === name && words[at - 1]?.toUpperCase() === "FOR").length;
+  // Two loops may give one name to the documents of different collections.
+  const unique = new Map([...sources].filter(([name]) => loopsOver(name) === 1));
+  const found = new Map<string, Set<string>>();
+  words.forEach((word, at) => {
+    const [source, name = ""] = [unique.get(unquoted(word)), words[at + 2]];
+    if (source && words[at - 1] !== "." && words[at + 1] === "." && NAME.test(name))
+      found.set(source, (found.get(source) ?? new Set<string>()).add(unquoted(name)));
+  });
+  return found;
+}
+
 /** Returns `user` and `address` for text that ends in `user.address.`, and nothing without a trailing dot. */
 export function openPath(before: string): string[] {
   const words = tokens(before);

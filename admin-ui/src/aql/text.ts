@@ -9,6 +9,14 @@ export function tokens(query: string): string[] {
   return (query.match(TOKEN) ?? []).filter((token) => !/^\/[/*]/.test(token));
 }
 
+/** Whether a query has a keyword that writes. An attribute of that name does not count. */
+export function writes(query: string): boolean {
+  return tokens(query).some(
+    (token, at, all) =>
+      /^(INSERT|UPDATE|REPLACE|REMOVE|UPSERT)$/i.test(token) && all[at - 1] !== "." && all[at + 1] !== ":",
+  );
+}
+
 /** The names of the bind parameters in the API's form: `@x` is `x`, and `@@x` is `@x`. */
 export function parameterNames(query: string): string[] {
   return [...new Set(tokens(query).filter((token) => /^@@?\w/.test(token)))].map((token) => token.slice(1));

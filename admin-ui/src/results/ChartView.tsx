@@ -5,11 +5,12 @@ import { FitToWindow } from "@/ui/FitToWindow";
 import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { MultiSelect } from "@/ui/MultiSelect";
+import { ZoneChoice } from "@/ui/ZoneChoice";
 import { ZoomButtons } from "@/ui/zoom";
 import { count } from "@/values/format";
 import type { Range } from "@/values/ranges";
 import type { Result } from "@/workspace/runs";
-import { SERIES_MAX, seriesOf, usualAxis, usualSplit } from "./series";
+import { SERIES_MAX, seriesOf, timeDisplayOf, usualAxis, usualSplit } from "./series";
 import { attributes, scaleOf } from "./shapes";
 
 const POINTS_MAX = 5000;
@@ -21,6 +22,7 @@ export default function ChartView({ result }: { result: Result }) {
         values?: string[];
         split?: string[];
         kind?: "lines" | "bars";
+        zone?: string;
     }>({});
     const [zoomed, setZoomed] = useState<{ scope: string; range?: Range }>();
     const all = attributes(rows);
@@ -45,6 +47,7 @@ export default function ChartView({ result }: { result: Result }) {
         ? others.filter(({ name }) => wanted.split?.includes(name))
         : usualSplit(others, along, rows);
     const drawn = seriesOf(rows, { along, axis, values: series, split });
+    const times = along && axis === "time" ? timeDisplayOf(along, rows, wanted.zone) : undefined;
     const bounds = { from: Number(drawn.points[0]?.x), to: Number(drawn.points.at(-1)?.x) };
     // Another axis or page starts unzoomed.
     const scope = JSON.stringify([along?.name, bounds]);
@@ -83,6 +86,7 @@ export default function ChartView({ result }: { result: Result }) {
                     options={["lines", "bars"]}
                     onChange={(chosen) => setWanted({ ...wanted, kind: chosen })}
                 />
+                {times && <ZoneChoice value={times.zone} onChange={(zone) => setWanted({ ...wanted, zone })} />}
             </Row>
             {zoom && <ZoomButtons zoom={zoom} />}
             <FitToWindow minHeight={260}>
@@ -93,6 +97,7 @@ export default function ChartView({ result }: { result: Result }) {
                     points={drawn.points}
                     joined={split.length > 0}
                     axis={axis}
+                    times={times}
                     bars={kind === "bars"}
                     height="100%"
                 />

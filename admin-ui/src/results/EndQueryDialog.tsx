@@ -11,9 +11,9 @@ export function EndQueryDialog({
         return stopped ? "The query was stopped." : "The query had already finished.";
     }
     return (
-        <ActionDialog danger title="End this query?" verb="End" act={end} onClose={onClose}>
+        <ActionDialog danger title="End this query?" verb="End" dismiss="Keep it running" act={end} onClose={onClose}>
             <pre>{abbreviate(query, 600)}</pre>
-            It ends with an error. Writes that it has made are not rolled back.
+            It ends with an error and writes nothing, unless it writes in batches or has begun to commit.
         </ActionDialog>
     );
 }

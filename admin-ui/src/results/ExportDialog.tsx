@@ -1,14 +1,17 @@
-import { Alert, Button } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
-import { useState } from "react";
+import { Alert, Button, LinearProgress } from "@mui/material";
+import { useRef, useState } from "react";
 import { address, call } from "@/api/call";
+import type { CollectionPath } from "@/api/catalog";
+import { type QueryDraft, requestOf } from "@/aql/draft";
+import { useAction } from "@/ui/actions";
 import { Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { download, downloadJson } from "@/ui/download";
 import { ErrorAlert } from "@/ui/ErrorAlert";
+import { Hint } from "@/ui/layout";
+import { notify } from "@/ui/notices";
+import { abbreviate, bytes } from "@/values/format";
 import { stringify } from "@/values/json";
-import { requestOf } from "@/workspace/runs";
-import type { QueryDraft } from "@/workspace/tabs";
 
 const FORMATS = {
     CSV: { format: "csv" },
@@ -18,52 +21,114 @@ const FORMATS = {
 } as const;
 type Format = keyof typeof FORMATS;
 
+/** A query, a whole collection, or the stored rows of a detached query. */
+type Source = QueryDraft | CollectionPath | { query_id: string };
+
+const PROGRESS_MS = 300;
+
+function create(
+    source: Source,
+    format: Format,
+    name: string,
+    signal: AbortSignal,
+): Promise<{ path: string; export_id?: string; notes?: string[] }> {
+    const body = { ...FORMATS[format], file_name: `${name}.${FORMATS[format].format}` };
+    if ("collection" in source)
+        return call("post", "/namespaces/{namespace}/collections/{collection}/exports", { path: source, body, signal });
+    if ("query_id" in source) return call("post", "/query/detached/{query_id}/exports", { path: source, body, signal });
+    return call("post", "/query/exports", { body: { ...requestOf(source), ...body }, signal, deadlineMs: null });
+}
+
+/** Waits for the end of a download, of which the browser tells the page nothing. Throws why there is no file. */
+async function follow(export_id: string, signal: AbortSignal, onProgress: (sent: number) => void): Promise<void> {
+    for (;;) {
+        const method = signal.aborted ? "delete" : "get";
+        const { state, bytes_sent, error } = await call(method, "/exports/{export_id}", { path: { export_id } });
+        onProgress(bytes_sent);
+        if (state === "succeeded") return;
+        if (state === "failed") throw new Error(`The export failed, and no file was saved: ${error ?? ""}`);
+        if (state === "canceled") throw new Error("The export was canceled, and no file was saved.");
+        await new Promise((resume) => setTimeout(resume, PROGRESS_MS));
+    }
+}
+
 interface Props extends Closable {
-    /** A query, or a whole collection. */
-    source: QueryDraft | { namespace: string; collection: string };
+    source: Source;
     name: string;
     /** The loaded rows. A query that writes cannot be rerun, so only these can be exported. */
     loaded?: unknown[];
+    /** Whether the editor has another query by now. */
+    isEarlier?: boolean;
 }
 
-export function ExportDialog({ source, name, loaded, onClose }: Props) {
+export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props) {
     const [format, setFormat] = useState<Format>("CSV");
-    const { mutate, isPending, error, data } = useMutation({
-        mutationFn: async (): Promise<{ path: string; notes?: string[] }> => {
-            const body = { ...FORMATS[format], file_name: `${name}.${FORMATS[format].format}` };
-            return "collection" in source
-                ? call("post", "/namespaces/{namespace}/collections/{collection}/exports", { path: source, body })
-                : call("post", "/query/exports", { body: { ...requestOf(source), ...body }, deadlineMs: 120_000 });
+    const [sent, setSent] = useState(0);
+    const exporting = useRef<AbortController>();
+    const {
+        mutate,
+        isPending,
+        error,
+        data: notes,
+    } = useAction({
+        mutationFn: async () => {
+            const { signal } = (exporting.current = new AbortController());
+            setSent(0);
+            const { path, export_id = "", notes = [] } = await create(source, format, name, signal);
+            if (!signal.aborted) download(address(path).href);
+            await follow(export_id, signal, setSent);
+            return notes;
         },
-        onSuccess: ({ path, notes }) => {
-            download(address(path).href);
-            if (!notes?.length) onClose();
+        onSuccess: ({ length }) => {
+            if (length === 0) onClose();
+            notify("The export is complete.");
         },
     });
     return (
         <Sheet
             title="Export"
-            onClose={onClose}
+            dismiss={notes ? "Close" : undefined}
+            onClose={() => {
+                exporting.current?.abort();
+                onClose();
+            }}
             action={
                 <Button type="submit" variant="contained" loading={isPending} onClick={() => mutate()}>
                     Download all rows
                 </Button>
             }
         >
+            {isEarlier && "query" in source && (
+                <Alert severity="warning">
+                    This exports the query as it last ran, not as it is in the editor:
+                    <pre>{abbreviate(source.query, 300)}</pre>
+                    {Object.entries(requestOf(source).params).map(([parameter, value]) => (
+                        <pre key={parameter}>{`@${parameter} = ${abbreviate(stringify(value))}`}</pre>
+                    ))}
+                </Alert>
+            )}
             <Choice
                 autoFocus
                 label="Format"
                 value={format}
                 options={Object.keys(FORMATS) as Format[]}
                 onChange={setFormat}
-                helperText="The node reads all rows again and streams them into a file."
+                helperText={
+                    "query_id" in source ? undefined : "The node reads all rows again and streams them into a file."
+                }
             />
             {loaded && (
                 <Button sx={{ alignSelf: "start" }} onClick={() => downloadJson(stringify(loaded), `${name}.json`)}>
                     Save only the loaded rows, as JSON
                 </Button>
             )}
-            {data?.notes?.map((note) => (
+            {isPending && (
+                <>
+                    <LinearProgress aria-label="Exporting" />
+                    <Hint>{sent > 0 ? `${bytes(sent)} sent` : "Reading the rows"}</Hint>
+                </>
+            )}
+            {notes?.map((note) => (
                 <Alert key={note} severity="info">
                     {note}
                 </Alert>

@@ -8,6 +8,7 @@ import { Hint } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { THEME_COLORS } from "@/ui/theme";
 import { count, counted } from "@/values/format";
+import { parseResponse } from "@/values/json";
 import type { Result } from "@/workspace/runs";
 import { captionOf, partsOf, placeOf } from "./shapes";
 import { Viewport } from "./Viewport";
@@ -17,7 +18,7 @@ const PLACES_MAX = 5000;
 const LATITUDE_MAX = 85;
 
 const mercator = geoMercator().scale(1000).translate([0, 0]);
-const world = JSON.parse(outline) as Topology<{ countries: GeometryCollection }>;
+const world = parseResponse(outline) as Topology<{ countries: GeometryCollection }>;
 const LAND = geoPath(mercator)(feature(world, world.objects.countries)) ?? "";
 
 // Projects each point separately, because d3 reads a ring with GeoJSON's winding order as its complement.

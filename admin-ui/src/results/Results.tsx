@@ -1,5 +1,6 @@
 import { Alert, Button, Tab as TabButton, Tabs } from "@mui/material";
 import { lazy, memo } from "react";
+import { isSame } from "@/aql/draft";
 import { Since } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { DialogButton } from "@/ui/dialogs";
@@ -8,6 +9,7 @@ import { Panel } from "@/ui/Panel";
 import { toCatalogName, count, counted, duration } from "@/values/format";
 import { BATCH, fetchUpTo, isFull, type Result, ROWS_MAX, type Run } from "@/workspace/runs";
 import { changeTab, type Tab } from "@/workspace/tabs";
+import { AttributeHints } from "./AttributeHints";
 import { ExportDialog } from "./ExportDialog";
 import { JsonView } from "./JsonView";
 import { PlanView } from "./PlanView";
@@ -43,6 +45,7 @@ function summary({ rows, hasMore, extra: { stats } }: Result): string {
         stats.from_cache ? "from the cache" : duration(stats.execution_time_s),
         read && `${count(read)} read`,
         stats.writes_executed && `${count(stats.writes_executed)} written`,
+        stats.writes_cascaded && `${count(stats.writes_cascaded)} more by foreign keys`,
         stats.writes_ignored && `${count(stats.writes_ignored)} not written`,
         describeRouting(stats.routing),
     ]
@@ -52,6 +55,8 @@ function summary({ rows, hasMore, extra: { stats } }: Result): string {
 
 export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run: Run }) {
     const view = result ? tab.view : "plan";
+    const submitted = (view === "plan" ? plan : result)?.submitted;
+    const isEarlier = submitted !== undefined && !isSame(submitted, tab);
     const warnings = view === "plan" ? plan?.warnings : result?.extra.warnings;
     const head = (
         <Tabs value={view} aria-label="View" onChange={(_, chosen: Tab["view"]) => changeTab(tab.id, { view: chosen })}>
@@ -91,6 +96,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                         source={result.submitted}
                         name={toCatalogName(tab.title) || "rows"}
                         loaded={result.rows}
+                        isEarlier={isEarlier}
                         onClose={close}
                     />
                 )}
@@ -101,7 +107,14 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
     );
     return (
         <Panel title="Results" head={head} actions={actions}>
-            {failure && result && view !== "plan" && (
+            {isEarlier && (
+                <Alert severity="info" role="note" sx={{ py: 0 }}>
+                    {view === "plan" ? "This plan is" : "These results are"} of an earlier query: its text, parameters
+                    or namespace have changed since.
+                </Alert>
+            )}
+            {submitted && <AttributeHints submitted={submitted} />}
+            {failure && result && !isEarlier && view !== "plan" && (
                 <Hint>
                     These are the rows of the last answer, <Since at={result.at} /> ago.
                 </Hint>
@@ -116,7 +129,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                 (plan ? (
                     <>
                         <PlanView plan={plan} />
-                        <SuggestedIndexes namespace={tab.namespace} indexes={plan.suggested_indexes ?? []} />
+                        <SuggestedIndexes namespace={plan.submitted.namespace} indexes={plan.suggested_indexes ?? []} />
                     </>
                 ) : (
                     <Hint>Explain shows the plan with estimated rows. Profile adds the real ones.</Hint>

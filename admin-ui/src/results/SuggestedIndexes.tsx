@@ -1,8 +1,9 @@
-import { useMutation } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
+import { useAction } from "@/ui/actions";
 import { WriteButton } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
+import { recordWrite } from "@/ui/history";
 import { Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 
@@ -12,13 +13,16 @@ const describe = ({ collection, fields }: Suggestion) => `${collection} (${field
 
 function SuggestedIndex({ namespace, index }: { namespace: string; index: Suggestion }) {
     const manages = useRights().manage(namespace);
-    const { mutate, isPending, isSuccess, error } = useMutation({
+    const { mutate, isPending, isSuccess, error } = useAction({
         mutationFn: () =>
-            call("post", "/namespaces/{namespace}/collections/{collection}/indexes", {
-                path: { namespace, collection: index.collection },
-                body: { fields: index.fields },
+            recordWrite({ namespace, title: `New index on ${describe(index)}` }, async () => {
+                await call("post", "/namespaces/{namespace}/collections/{collection}/indexes", {
+                    path: { namespace, collection: index.collection },
+                    body: { fields: index.fields },
+                });
+                return `The index on ${describe(index)} is being built.`;
             }),
-        onSuccess: () => notify(`The index on ${describe(index)} is being built.`),
+        onSuccess: (outcome) => notify(outcome),
     });
     return (
         <Row>

@@ -3,11 +3,13 @@
 import type { Point } from "@/ui/Chart";
 import { abbreviate } from "@/values/format";
 import { isNumber, stringify } from "@/values/json";
+import { DAY_MS, hasZone, instantOf, isDate, LOCAL_ZONE, type TimeDisplay } from "@/values/times";
 import { type Attribute, scaleOf } from "./shapes";
 
 export const SERIES_MAX = 12;
 
-const distinct = ({ value }: Attribute, rows: readonly unknown[]) => new Set(rows.map(value)).size;
+const distinct = ({ value }: Attribute, rows: readonly unknown[]) =>
+  new Set(rows.map((row) => stringify(value(row) ?? null))).size;
 
 /** The first column, unless there is a time and the first column does not name the rows. */
 export function usualAxis(all: readonly Attribute[], rows: readonly unknown[]): Attribute | undefined {
@@ -42,6 +44,16 @@ export function usualSplit(
   return enough < 0 ? tags : tags.slice(0, enough + 1);
 }
 
+/** How to show an attribute's times, in a zone that the user may have chosen. */
+export function timeDisplayOf({ value }: Attribute, rows: readonly unknown[], chosen?: string): TimeDisplay {
+  const times = rows.map(value).filter((one) => one !== null && one !== undefined);
+  if (!times.some(hasZone)) return { areDates: times.every(isDate) };
+  // A query that groups by day gives midnights in UTC, which elsewhere would look like other days.
+  const areUtcDays = times.every((one) => (typeof one === "string" ? instantOf(one) : Number(one)) % DAY_MS === 0);
+  const zone = chosen ?? (areUtcDays ? "UTC" : LOCAL_ZONE);
+  return { zone, areDates: areUtcDays && zone === "UTC" };
+}
+
 interface Layout {
   along?: Attribute;
   axis: "number" | "time" | "category";
@@ -64,19 +76,20 @@ export function seriesOf(rows: readonly unknown[], { along, axis, values, split 
     return [(values.length > 1 || !tags) && attribute.name, tags].filter(Boolean).join(" ");
   });
 
-  const points = new Map<string, Point>();
+  const points = new Map<string, Required<Point>>();
   drawn.forEach(({ places, attribute }, line) => {
     const repeats = new Map<Point["x"], number>();
     for (const at of places) {
       const given = along ? along.value(rows[at]) : at + 1;
       if (axis !== "category" && (given === null || given === undefined)) continue;
-      const x = axis === "category" ? abbreviate(given) : typeof given === "string" ? Date.parse(given) : Number(given);
+      const x = axis === "category" ? abbreviate(given) : typeof given === "string" ? instantOf(given) : Number(given);
       // Rows of one series at the same place are all drawn.
       repeats.set(x, (repeats.get(x) ?? 0) + 1);
       const slot = `${repeats.get(x) ?? 0} ${x}`;
-      const point = points.get(slot) ?? { x, values: drawn.map(() => null) };
+      const point = points.get(slot) ?? { x, values: drawn.map(() => null), exact: drawn.map(() => null) };
       const value = attribute.value(rows[at]);
       point.values[line] = isNumber(value) ? Number(value) : null;
+      point.exact[line] = value;
       points.set(slot, point);
     }
   });

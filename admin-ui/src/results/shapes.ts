@@ -3,6 +3,7 @@
 import type { Geometry } from "geojson";
 import { isNumber, isObject, member } from "@/values/json";
 import { abbreviate } from "@/values/format";
+import { instantOf } from "@/values/times";
 
 export interface Attribute {
   name: string;
@@ -21,8 +22,6 @@ export function attributes(rows: readonly unknown[]): Attribute[] {
     : [{ name: "(value)", value: (row) => (isObject(row) ? undefined : row) }, ...found];
 }
 
-const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d/;
-
 const isTimeName = (name: string) => /^(time|timestamp|ts)$/i.test(name);
 // From 1973 to 5138: smaller and larger numbers are in another unit.
 const isUnixMs = (value: number | bigint) => value >= 1e11 && value < 1e14;
@@ -32,9 +31,7 @@ export function scaleOf({ name, value }: Attribute, rows: readonly unknown[]): "
   const values = rows.map(value).filter((one) => one !== null && one !== undefined);
   if (values.length === 0) return "category";
   if (values.every(isNumber)) return isTimeName(name) && values.every(isUnixMs) ? "time" : "number";
-  return values.every((one) => typeof one === "string" && ISO_TIME.test(one) && !isNaN(Date.parse(one)))
-    ? "time"
-    : "category";
+  return values.every((one) => typeof one === "string" && !isNaN(instantOf(one))) ? "time" : "category";
 }
 
 export interface Edge {

@@ -6,6 +6,7 @@ import { folded } from "@/values/embeddings";
 import { isNumber } from "@/values/json";
 import { compare } from "@/values/order";
 import { abbreviate } from "@/values/format";
+import { REPEATABLE } from "./actions";
 import { Input } from "./controls";
 import { Hint, Row } from "./layout";
 import { usePage } from "./Pager";
@@ -150,7 +151,7 @@ export function DataTable<T>({
             )}
             <Frame tabIndex={0} role="group" aria-label={label} style={{ maxHeight: height }}>
                 <table aria-label={label}>
-                    <thead>
+                    <thead {...REPEATABLE}>
                         <tr>
                             {visible.map(({ name, value, field, lead, at, cellClass }) => {
                                 const sign = signOf(at, field);

@@ -1,6 +1,7 @@
 import { mdiChevronLeft, mdiChevronRight, mdiPageFirst, mdiPageLast } from "@mdi/js";
 import { type ReactNode, useState } from "react";
 import { count } from "@/values/format";
+import { REPEATABLE } from "./actions";
 import { IconAction } from "./controls";
 import { Hint, Row } from "./layout";
 
@@ -21,7 +22,7 @@ export function usePage<T>(items: readonly T[], size: number, what: string): [T[
         />
     );
     const pager = last > 0 && (
-        <Row sx={{ gap: 0, justifyContent: "end" }}>
+        <Row {...REPEATABLE} sx={{ gap: 0, justifyContent: "end" }}>
             <Hint aria-live="polite" sx={{ mr: 1 }}>
                 {count(page * size + 1)}–{count(page * size + shown.length)} of {count(items.length)} {what}
             </Hint>

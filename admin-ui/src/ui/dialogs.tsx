@@ -1,9 +1,11 @@
 import { Button, type ButtonProps, Dialog, DialogActions, DialogContent, DialogTitle, Stack } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useRef, useState } from "react";
 import { flushSync } from "react-dom";
+import type { QueryDraft } from "@/aql/draft";
+import { useAction } from "./actions";
 import { WriteButton } from "./controls";
 import { ErrorAlert } from "./ErrorAlert";
+import { recordWrite } from "./history";
 import { notify } from "./notices";
 
 export interface Closable {
@@ -54,22 +56,37 @@ interface ActionProps extends SheetProps {
     danger?: boolean;
     ready?: boolean;
     /** Performs the action and returns the success message. */
-    act: () => Promise<string>;
+    act: (writeId: string) => Promise<string>;
+    /** The query that `act` sends under the write's id, if any. Its outcome can then be learned after a reload. */
+    draft?: QueryDraft;
 }
 
-/** A dialog for a write. After a failure it stays open with its input. */
-export function ActionDialog({ verb, danger, ready = true, act, children, ...sheet }: ActionProps) {
-    const { mutate, isPending, error } = useMutation({
-        mutationFn: act,
+/** A dialog for a write, which the history records. After a failure it stays open with its input. */
+export function ActionDialog({ verb, danger, ready = true, act, draft, children, onClose, ...sheet }: ActionProps) {
+    const isOpen = useRef(true);
+    useEffect(() => {
+        isOpen.current = true;
+        return () => {
+            isOpen.current = false;
+        };
+    }, []);
+    const { mutate, isPending, error } = useAction({
+        mutationFn: () => recordWrite({ ...draft, title: sheet.title.replace(/\?$/, "") }, act),
         onSuccess: (message) => {
             // Closed before the notice appears, because closing moves the focus.
-            flushSync(sheet.onClose);
+            if (isOpen.current) flushSync(onClose);
             notify(message);
+        },
+        onError: ({ message }) => {
+            if (!isOpen.current) notify(`${sheet.title} ${message}`, "warning");
         },
     });
     return (
         <Sheet
             {...sheet}
+            // Closing cannot take back a request that was sent.
+            dismiss={isPending ? "Close" : sheet.dismiss}
+            onClose={onClose}
             action={
                 <WriteButton
                     type="submit"

@@ -3,6 +3,7 @@
 import { Box, Button } from "@mui/material";
 import { type PointerEvent, type ReactNode, useState } from "react";
 import { fitInto, partOf, type Range } from "@/values/ranges";
+import { REPEATABLE } from "./actions";
 import { Hint, Row } from "./layout";
 import { THEME_COLORS } from "./theme";
 
@@ -24,7 +25,7 @@ const STEPS = [
 /** None of the buttons is ever disabled, which would drop the keyboard's focus. */
 export function ZoomButtons({ zoom: { bounds, range = bounds, onChange } }: { zoom: ChartZoom }) {
     return (
-        <Row role="group" aria-label="Zoom" sx={{ justifyContent: "end", gap: 0.5 }}>
+        <Row {...REPEATABLE} role="group" aria-label="Zoom" sx={{ justifyContent: "end", gap: 0.5 }}>
             <Hint sx={{ mr: 1 }}>Drag across a chart to zoom</Hint>
             {STEPS.map(([label, start, end]) => (
                 <Button key={label} onClick={() => onChange(fitInto(bounds, partOf(range, start, end)))}>

@@ -1,17 +1,35 @@
 /** Formats numbers, sizes, durations and values for display. */
 
 import { stringify } from "./json";
+import type { TimeDisplay } from "./times";
 
 const whole = new Intl.NumberFormat("en-US");
 const threeDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
-const dateFormat = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+const allDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 17 });
+const DATE = { year: "numeric", month: "short", day: "numeric" } as const;
+const TIME = { ...DATE, hour: "numeric", minute: "2-digit", second: "2-digit", timeZoneName: "short" } as const;
+const localTime = new Intl.DateTimeFormat(undefined, TIME);
 
 export const count = (value: number): string => whole.format(value);
 export const approximate = (value: number): string => threeDigits.format(value);
 export const percent = (share: number): string => `${Math.floor(share * 100 + 1e-9)} %`;
 /** Formats a percentage with three significant digits, so that a small one does not show as zero. */
 export const portion = (share: number): string => `${approximate(share * 100)} %`;
-export const formatTime = (at: number | string): string => dateFormat.format(new Date(at));
+/** Formats a time in the browser's zone, which it names. */
+export const formatTime = (at: number | string): string => localTime.format(new Date(at));
+
+/** Formats a mark on an axis with all its digits. */
+export function tickLabel(value: number): string {
+  const size = Math.abs(value);
+  return size >= 1e15 || (size > 0 && size < 1e-6) ? value.toExponential() : allDigits.format(value);
+}
+
+/** Returns the formatter for the times of a chart or its table. */
+export function timeFormat({ zone, areDates }: TimeDisplay): (at: number) => string {
+  const options = areDates ? DATE : zone ? TIME : { ...TIME, timeZoneName: undefined };
+  const format = new Intl.DateTimeFormat(undefined, { ...options, timeZone: zone ?? "UTC" });
+  return (at) => format.format(at);
+}
 
 export function counted(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
@@ -43,12 +61,4 @@ export const NAME_RULE = "Up to 63 letters, digits, _ . and -";
 export function toCatalogName(text: string): string {
   const plain = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   return (plain.match(/[a-z0-9]+/g) ?? []).join("_").slice(0, 63);
-}
-
-/** Splits comma-separated input. */
-export function listed(text: string): string[] {
-  return text
-    .split(",")
-    .map((part) => part.trim())
-    .filter(Boolean);
 }

@@ -1,16 +1,72 @@
-/** JSON in which integers beyond 2^53 stay exact. */
+/** Lossless JSON: numbers keep their digits, and objects the order of their members. */
 
-import { decodeJson, encodeDocument, EXACT_DECIMALS } from "themis-js/json";
+import { ExactNumber, parseExactly } from "themis-js/exact_number";
+import { encodeDocument } from "themis-js/json";
 
 export type JsonObject = Record<string, unknown>;
 
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+/** Without these, JSON.parse changes nothing: a trailing zero, an exponent, many digits, -0, or an integer name. */
+const FRAGILE = /\.\d*0\s*(?:[,\]}]|$)|\d[eE][-+]?\d+\s*(?:[,\]}]|$)|\d[\d.]{15}|\.0{6}|-0(?![\d.])|"\d+"\s*:/;
+const LITERALS: Record<string, unknown> = { true: true, false: false, null: null };
+/** The members of API responses that hold users' data. */
+const DATA = new Set(["results", "doc", "document", "params", "schema", "value", "record"]);
+
+/** Parses users' data. A number that a double would print differently, such as 19.90, becomes an object. */
 export function parse(text: string): unknown {
-  return decodeJson(text);
+  return read(text, true);
 }
 
-/** Also keeps the fractions that a double would round, such as the nanoseconds of a point's time. */
-export function parseExactly(text: string): unknown {
-  return decodeJson(text, EXACT_DECIMALS);
+/** Parses an API response. The API's own numbers stay primitives, however they are spelled. */
+export function parseResponse(text: string): unknown {
+  return read(text, false);
+}
+
+function read(text: string, isAllData: boolean): unknown {
+  const plain: unknown = JSON.parse(text);
+  if (!FRAGILE.test(text)) return plain;
+  const tokens = text.match(TOKEN) ?? [];
+  let at = 0;
+  const next = () => tokens[at++] ?? "";
+
+  function value(isData: boolean): unknown {
+    const token = next();
+    if (token === "[") {
+      const items = [value(isData)];
+      while (next() === ",") items.push(value(isData));
+      return items;
+    }
+    if (token === "{") {
+      const members = new Map<string, unknown>();
+      do {
+        const name = stringOf(next());
+        next();
+        members.set(name, value(isData || DATA.has(name)));
+      } while (next() === ",");
+      return inOrder(members);
+    }
+    if (token.startsWith('"')) return stringOf(token);
+    if (/^[-\d]/.test(token)) return numberOf(token, isData);
+    return token.startsWith("[") ? [] : token.startsWith("{") ? {} : LITERALS[token];
+  }
+  return value(isAllData);
+}
+
+const stringOf = (token: string) => (token.includes("\\") ? (JSON.parse(token) as string) : token.slice(1, -1));
+
+function numberOf(token: string, keepsSpelling: boolean): unknown {
+  const number = Number(token);
+  if (/^(\d{16,19}|-\d{16,18})$/.test(token) && !Number.isSafeInteger(number)) return BigInt(token);
+  if (String(number) === token) return number;
+  return keepsSpelling ? new ExactNumber(token) : parseExactly(token);
+}
+
+/** An object that lists its members as given. A plain one lists integer names first. */
+function inOrder(members: Map<string, unknown>): JsonObject {
+  const [object, names] = [Object.fromEntries(members), [...members.keys()]];
+  return Object.keys(object).every((name, at) => name === names[at])
+    ? object
+    : new Proxy(object, { ownKeys: () => names });
 }
 
 export function stringify(value: unknown): string {
@@ -46,8 +102,6 @@ export function toTyped(value: unknown): string {
   const bare = typeof value === "string" && /^.+$/.test(value) && fromTyped(value) === value;
   return bare ? value : stringify(value);
 }
-
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** Minifies valid JSON, preserving the text of numbers and the order of keys. */
 export function compact(text: string): string {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseExactly, stringify } from "./json";
+import { parse, stringify } from "./json";
 import { compare } from "./order";
 
 test("values of all types have one order", () => {
@@ -9,5 +9,5 @@ test("values of all types have one order", () => {
 
 test("times that are nanoseconds apart are shown and ordered by their digits", () => {
   const text = "[-1.00000000000000000002,-1,1767225600000,1767225600000.000001,1767225600000.000002]";
-  expect(stringify((parseExactly(text) as unknown[]).toReversed().sort(compare))).toBe(text);
+  expect(stringify((parse(text) as unknown[]).toReversed().sort(compare))).toBe(text);
 });

@@ -16,7 +16,7 @@ test.each([
 });
 
 test.each([
-  ["number", "007"],
+  ["number", "7 kg"],
   ["number", '"1"'],
   ["number", ""],
   ["boolean", "1"],

@@ -1,6 +1,7 @@
 /** A value as the user edits it: a text and its type. It stays text, so that no number is rounded. */
 
-import { compact } from "./json";
+import { readValue } from "./input";
+import { compact, isNumber, stringify } from "./json";
 
 export const KINDS = ["string", "number", "boolean", "JSON"] as const;
 export type Kind = (typeof KINDS)[number];
@@ -11,7 +12,7 @@ export interface Input {
 }
 
 export function kindOf(value: unknown): Kind {
-  if (typeof value === "bigint") return "number";
+  if (isNumber(value)) return "number";
   return KINDS.find((kind) => kind === typeof value) ?? "JSON";
 }
 
@@ -27,18 +28,16 @@ export function inputOf(json: string | undefined, usual: Kind): Input {
 /** Throws if the text is not of its type. */
 export function jsonOf({ kind, text }: Input): string {
   if (kind === "string") return JSON.stringify(text);
-  const expected = {
-    number: "a number, such as -1.5",
-    boolean: "true or false",
-    JSON: 'JSON, such as null or [1, "a"]',
-  };
-  const fault = `Enter ${expected[kind]}, or choose another type.`;
-  let value: unknown;
   try {
-    value = JSON.parse(text);
+    if (kind === "JSON") {
+      JSON.parse(text);
+      return compact(text);
+    }
+    const value = readValue(text, kind);
+    if (kindOf(value) !== kind) throw new Error(`A ${kind} has no quotes.`);
+    return stringify(value);
   } catch (cause) {
-    throw new Error(fault, { cause });
+    const reason = kind === "JSON" ? 'This is not JSON, such as null or [1, "a"].' : (cause as Error).message;
+    throw new Error(`${reason} Correct it, or choose another type.`, { cause });
   }
-  if (kind !== "JSON" && kindOf(value) !== kind) throw new Error(fault);
-  return compact(text);
 }

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { namespacesQuery } from "@/api/catalog";
 import { Choice } from "@/ui/controls";
-import { persistedStore } from "./persistedStore";
+import { persistedStore } from "@/ui/persistedStore";
 
 const useLast = persistedStore("namespace", "window", { name: "default" });
 

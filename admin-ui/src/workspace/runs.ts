@@ -6,13 +6,15 @@ import { type Api, call, send } from "@/api/call";
 import { languageQuery, type CollectionPath } from "@/api/catalog";
 import { orNull, problemOf } from "@/api/errors";
 import { closeCursor } from "@/api/rows";
-import { parameterValues, quoted, typedParameters } from "@/aql/text";
+import { type QueryDraft, requestOf } from "@/aql/draft";
+import { quoted, typedParameters, writes } from "@/aql/text";
 import { notify } from "@/ui/notices";
 import { reveal } from "@/ui/Panel";
-import { parseExactly } from "@/values/json";
+import { parseResponse } from "@/values/json";
 import { counted, duration } from "@/values/format";
-import { isInHistory, remember } from "./history";
-import { changeTab, openTab, type QueryDraft, removeTab, type Tab } from "./tabs";
+import { isInHistory, recordWrite, remember } from "@/ui/history";
+import { changeTab, openTab, removeTab, type Tab } from "./tabs";
+import { describeWrites, noteDetachedWrite, sendWrite } from "./writes";
 
 export interface Result {
   id: string;
@@ -30,13 +32,14 @@ interface Work {
   queryId: string;
   since: number;
   abort: AbortController;
+  writes?: boolean;
 }
 
 export interface Run {
   work?: Work;
   failure?: { error: Error; query: string };
   result?: Result;
-  plan?: Api["QueryPlan"];
+  plan?: Api["QueryPlan"] & { submitted: QueryDraft };
 }
 
 export const BATCH = 1000;
@@ -54,10 +57,6 @@ export const useRun = (id: string): Run => useRuns((runs) => runs[id] ?? EMPTY_R
 /** Whether the result has reached the page's limit. */
 export const isFull = ({ rows, characters }: Result): boolean =>
   rows.length >= ROWS_MAX || characters >= CHARACTERS_MAX;
-
-export function requestOf({ namespace, query, typed }: QueryDraft) {
-  return { namespace, query, params: parameterValues(query, typed) };
-}
 
 type Job<T = void> = (queryId: string, sharedOptions: { signal: AbortSignal; deadlineMs: null }) => Promise<T>;
 
@@ -80,7 +79,7 @@ async function runExclusively<T>(
 }
 
 function extended(before: Pick<Result, "submitted" | "rows" | "characters">, answer: string): Result {
-  const { query_id: id, results, cursor, extra } = parseExactly(answer) as Api["QueryResult"];
+  const { query_id: id, results, cursor, extra } = parseResponse(answer) as Api["QueryResult"];
   return {
     ...before,
     id,
@@ -116,41 +115,58 @@ async function releaseIdleCursors(): Promise<void> {
   await Promise.all(releases.map((release) => release.catch(console.warn)));
 }
 
+const settingsOf = (query_id: string) => ({ query_id, batch_size: BATCH, options: { idle_ttl_s: CURSOR_IDLE_S } });
+const resultOf = (submitted: QueryDraft, answer: string) => extended({ submitted, rows: [], characters: 0 }, answer);
+const releaseCursors = (id: string) => Promise.all([releaseCursor(id), releaseIdleCursors()]);
+
 async function firstBatch(
   id: string,
   submitted: QueryDraft,
-  ...[query_id, sharedOptions]: Parameters<Job>
+  ...[queryId, sharedOptions]: Parameters<Job>
 ): Promise<Result> {
-  await Promise.all([releaseCursor(id), releaseIdleCursors()]);
-  const body = { ...requestOf(submitted), query_id, batch_size: BATCH, options: { idle_ttl_s: CURSOR_IDLE_S } };
-  const { text } = await send("post", "/query/aql", { body, ...sharedOptions });
-  return extended({ submitted, rows: [], characters: 0 }, text);
+  await releaseCursors(id);
+  const body = { ...requestOf(submitted), ...settingsOf(queryId) };
+  return resultOf(submitted, (await send("post", "/query/aql", { body, ...sharedOptions })).text);
+}
+
+async function read(tab: Tab, ...job: Parameters<Job>): Promise<void> {
+  try {
+    const result = await firstBatch(tab.id, tab, ...job);
+    change(tab.id, { result, plan: undefined });
+    const rows = `${result.cursor ? "first " : ""}${counted(result.rows.length, "row")}`;
+    remember(tab, `${rows} in ${duration(result.extra.stats.execution_time_s)}`);
+  } catch (error) {
+    remember(tab, problemOf(error)?.title ?? "No answer");
+    throw error;
+  }
+}
+
+async function write(tab: Tab, ...[queryId, { signal }]: Parameters<Job>): Promise<void> {
+  const { work } = runOf(tab.id);
+  // The count of an earlier run must not stand beside this one's error.
+  void releaseCursors(tab.id);
+  change(tab.id, { work: work && { ...work, writes: true }, result: undefined });
+  await recordWrite({ ...tab, title: undefined }, async (writeId) => {
+    const result = resultOf(tab, await sendWrite(writeId, tab, settingsOf(queryId), signal));
+    change(tab.id, { result, plan: undefined });
+    refresh();
+    return describeWrites(result.extra.stats);
+  });
 }
 
 export function run(tab: Tab): Promise<void> {
-  return runExclusively(tab, async (queryId, sharedOptions) => {
+  return runExclusively(tab, (...job) => {
     if (tab.view === "plan") changeTab(tab.id, { view: "table" });
-    try {
-      const result = await firstBatch(tab.id, tab, queryId, sharedOptions);
-      change(tab.id, { result, plan: undefined });
-      const { execution_time_s, writes_executed } = result.extra.stats;
-      remember(
-        tab,
-        `${result.cursor ? "first " : ""}${counted(result.rows.length, "row")} in ${duration(execution_time_s)}`,
-      );
-      if (writes_executed) refresh();
-    } catch (error) {
-      remember(tab, problemOf(error)?.title ?? "No answer");
-      throw error;
-    }
+    return (writes(tab.query) ? write : read)(tab, ...job);
   });
 }
 
 /** Starts a query that outlives the page. The request ignores Stop, which would leave the query running unseen. */
 export function runDetached(tab: Tab): Promise<void> {
   return runExclusively(tab, async () => {
-    await call("post", "/query/detached", { body: requestOf(tab), once: true });
-    remember(tab, "Started detached");
+    const { query_id } = await call("post", "/query/detached", { body: requestOf(tab), once: true });
+    if (writes(tab.query)) noteDetachedWrite(tab, query_id);
+    else remember(tab, "Started detached");
     notify("The query has started. It continues if you close this page.");
     refresh();
   });
@@ -189,27 +205,31 @@ export function explain(tab: Tab, profile: boolean): Promise<void> {
   return runExclusively(tab, async (query_id, sharedOptions) => {
     changeTab(tab.id, { view: "plan" });
     const body = { ...requestOf(tab), query_id, options: { profile } };
-    change(tab.id, { plan: await call("post", "/query/explain", { body, ...sharedOptions }) });
+    change(tab.id, { plan: undefined });
+    const plan = await call("post", "/query/explain", { body, ...sharedOptions });
+    change(tab.id, { plan: { ...plan, submitted: tab } });
   });
 }
 
 export async function stop({ queryId, abort }: Work): Promise<void> {
-  // A stop request reports what the query had written; closing the connection also ends it, without that.
   const asked = call("delete", "/query/running/{query_id}", { path: { query_id: queryId }, deadlineMs: 3000 });
   const stopped = await asked.then(
     (answer) => answer.stopped,
     () => false,
   );
-  if (!stopped) abort.abort(new Error("Stopped. What the query had written by then stays."));
+  // Closing the connection also ends it.
+  if (!stopped) abort.abort(new Error("Stopped."));
 }
 
 /** Opens a saved query, and runs it unless it writes. */
-export async function openSaved(namespace: string, { title, query, params, view }: Api["SavedQuery"]): Promise<void> {
-  const tab = openTab({ namespace, title, query, typed: typedParameters(params), view });
+export async function openSaved(namespace: string, saved: Api["SavedQuery"]): Promise<void> {
+  const { name, version, title, query, params, view } = saved;
+  const typed = typedParameters(params);
+  const tab = openTab({ namespace, title, query, typed, view, saved: { namespace, name, version } });
   const onlyReads = await runExclusively(tab, async (_, sharedOptions) => {
     const plan = await call("post", "/query/explain", { body: requestOf(tab), ...sharedOptions });
     if (isReadOnly(plan)) return true;
-    change(tab.id, { plan });
+    change(tab.id, { plan: { ...plan, submitted: tab } });
     return false;
   });
   if (onlyReads) await run(tab);
@@ -224,8 +244,10 @@ export function browse({ namespace, collection }: CollectionPath): Promise<void>
 }
 
 export function closeTab(tab: Tab): void {
+  const { work } = runOf(tab.id);
+  if (work?.writes && !confirm("This query is still writing. Stop it? History will show its outcome.")) return;
   if (tab.query.trim() && !isInHistory(tab)) remember(tab, "Not run");
-  runOf(tab.id).work?.abort.abort();
+  work?.abort.abort(new Error("Its tab was closed."));
   void releaseCursor(tab.id);
   useRuns.setState({ [tab.id]: undefined });
   removeTab(tab.id);

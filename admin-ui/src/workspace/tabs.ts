@@ -1,20 +1,16 @@
 /** The open query tabs. Opening a query never overwrites one. */
 
 import type { Api } from "@/api/call";
+import { isSame, type QueryDraft } from "@/aql/draft";
 import { go } from "@/ui/route";
-import { persistedStore } from "./persistedStore";
-
-export interface QueryDraft {
-  namespace: string;
-  query: string;
-  /** What was typed for each bind parameter. */
-  typed: Record<string, string>;
-}
+import { persistedStore } from "@/ui/persistedStore";
 
 export interface Tab extends QueryDraft {
   id: string;
   title: string;
   view: Api["QueryView"] | "plan";
+  /** The saved query that it was opened from or saved as, in the version of that time. */
+  saved?: { namespace: string; name: string; version?: number };
 }
 
 const useOpen = persistedStore<{ tabs: Tab[] }>("tabs", "browser", { tabs: [] });
@@ -43,8 +39,9 @@ export function openTab(wanted: Partial<Omit<Tab, "id">> & { namespace: string }
     ...wanted,
     id: crypto.randomUUID(),
   };
-  const tab = tabs.find((open) => isSame(open, fresh)) ?? fresh;
-  useOpen.setState({ tabs: tab === fresh ? [...tabs, tab] : tabs });
+  const same = tabs.find((open) => isSame(open, fresh));
+  const tab = same ? { ...same, ...(fresh.saved && { saved: fresh.saved, title: fresh.title }) } : fresh;
+  useOpen.setState({ tabs: same ? tabs.map((open) => (open === same ? tab : open)) : [...tabs, tab] });
   activate(tab.id);
   go("query");
   return tab;
@@ -54,10 +51,15 @@ export function changeTab(id: string, change: Partial<Tab>): void {
   useOpen.setState(({ tabs }) => ({ tabs: tabs.map((tab) => (tab.id === id ? { ...tab, ...change } : tab)) }));
 }
 
-export function removeTab(id: string): void {
-  useOpen.setState(({ tabs }) => ({ tabs: tabs.filter((tab) => tab.id !== id) }));
+/** Gives the tabs of a saved query its new title. Those that had its last version still have the current text. */
+export function followRename(namespace: string, before: Api["SavedQuery"], after: Api["SavedQuery"]): void {
+  for (const { id, saved } of useOpen.getState().tabs) {
+    if (saved?.namespace !== namespace || saved.name !== after.name) continue;
+    const version = saved.version === before.version ? after.version : saved.version;
+    changeTab(id, { title: after.title, saved: { ...saved, version } });
+  }
 }
 
-export function isSame(a: QueryDraft, b: QueryDraft): boolean {
-  return a.namespace === b.namespace && a.query === b.query && JSON.stringify(a.typed) === JSON.stringify(b.typed);
+export function removeTab(id: string): void {
+  useOpen.setState(({ tabs }) => ({ tabs: tabs.filter((tab) => tab.id !== id) }));
 }

@@ -1,19 +1,19 @@
 import { mdiAccountCircleOutline, mdiLockOpenVariantOutline } from "@mdi/js";
 import { Box, Button } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { logOut, revokeSession } from "@/api/login";
 import { signOff } from "@/api/oidc";
 import { type Caller, useSession } from "@/api/session";
 import { ChangePassword } from "@/pages/access/ChangePassword";
 import { Roles } from "@/pages/access/Roles";
+import { useAction } from "@/ui/actions";
 import { Check, Icon } from "@/ui/controls";
 import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
 import { href } from "@/ui/route";
 import { formatTime } from "@/values/format";
-import { eraseStores } from "@/workspace/persistedStore";
+import { eraseStores } from "@/ui/persistedStore";
 
 function AccountSheet({ user, caller, onClose }: Closable & { user: string; caller: Caller }) {
     const { credential, grants, expires_at = credential?.expires_at } = caller;
@@ -24,7 +24,7 @@ function AccountSheet({ user, caller, onClose }: Closable & { user: string; call
         if (!credential) signOff();
         logOut();
     }
-    const { mutate, isPending, error } = useMutation({ mutationFn: () => revokeSession().then(leave) });
+    const { mutate, isPending, error } = useAction({ mutationFn: () => revokeSession().then(leave) });
     if (changes) return <ChangePassword user={user} onClose={onClose} />;
     const action = expires_at && (
         <Button variant="contained" loading={isPending} onClick={error ? leave : () => mutate()}>

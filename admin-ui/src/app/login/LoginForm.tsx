@@ -1,11 +1,12 @@
 import { Alert, Button, Divider, Paper, Stack, Typography } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Api } from "@/api/call";
 import { problemOf } from "@/api/errors";
 import { logIn, logInWithToken, logOut, methodsQuery } from "@/api/login";
 import { signOn } from "@/api/oidc";
 import { useSession } from "@/api/session";
+import { useAction } from "@/ui/actions";
 import { Input } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
@@ -20,7 +21,7 @@ interface StepProps {
 }
 
 function Step({ verb, ready, act, children }: StepProps) {
-    const { mutate, isPending, error } = useMutation({ mutationFn: act, gcTime: 0 });
+    const { mutate, isPending, error } = useAction({ mutationFn: act, gcTime: 0 });
     return (
         <Stack
             component="form"
@@ -105,7 +106,7 @@ function WithToken() {
 }
 
 function WithProvider({ provider }: { provider: Api["OidcClient"] }) {
-    const { mutate, error } = useMutation({ mutationFn: () => signOn(provider) });
+    const { mutate, error } = useAction({ mutationFn: () => signOn(provider) });
     if (provider.problem) return <Alert severity="warning">Single sign-on is unavailable: {provider.problem}</Alert>;
     return (
         <>

@@ -1,9 +1,10 @@
 import { Alert, Button } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { namespacesQuery } from "@/api/catalog";
 import { useCaller, useRights } from "@/api/rights";
+import { useAction } from "@/ui/actions";
 import { Check, Choice, Input, WriteButton } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
@@ -33,7 +34,7 @@ function NewToken({ onClose }: Closable) {
     const [namespaces, setNamespaces] = useState<string[]>([]);
     const [readOnly, setReadOnly] = useState(false);
     const scope = { namespaces: namespaces.length > 0 ? namespaces : undefined, read_only: readOnly };
-    const { mutate, isPending, error, data } = useMutation({
+    const { mutate, isPending, error, data } = useAction({
         mutationFn: () =>
             call("post", "/access/tokens", { body: { user, description, ttl_s: Number(lifetime), ...scope } }),
         // Drops the secret from the cache when the dialog closes.
@@ -66,7 +67,7 @@ function NewToken({ onClose }: Closable) {
 }
 
 function Secret({ created: { token, user, expires_at }, onClose }: Closable & { created: Created }) {
-    const { mutate, isSuccess, error } = useMutation({
+    const { mutate, isSuccess, error } = useAction({
         mutationFn: () => navigator.clipboard.writeText(token),
         gcTime: 0,
     });

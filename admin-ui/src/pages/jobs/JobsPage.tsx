@@ -14,6 +14,7 @@ import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
 import { href } from "@/ui/route";
 import { bytes, count, duration, formatTime } from "@/values/format";
+import { instantOf } from "@/values/times";
 
 type Job = Api["Job"];
 
@@ -105,7 +106,7 @@ const FINISHED: Column<Job>[] = [
     {
         name: "Took",
         cell: ({ started_at, ended_at }) =>
-            ended_at && duration(Math.max(Date.parse(ended_at) - Date.parse(started_at), 0) / 1000),
+            ended_at && duration(Math.max(instantOf(ended_at) - instantOf(started_at), 0) / 1000),
     },
     { name: "Work done", cell: amountOf },
     { name: "Remarks", wraps: true, cell: ({ error, notes }) => error ?? notes?.replaceAll("\n", " · ") },

@@ -2,16 +2,17 @@
 
 import { Button, Paper } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { useState } from "react";
 import type { Api } from "@/api/call";
 import { fieldsQuery, languageQuery } from "@/api/catalog";
 import { build, type Field, type BuilderState } from "@/aql/build";
+import { sampledAs } from "@/aql/comparison";
 import { quoted } from "@/aql/text";
 import { RemoteData } from "@/ui/RemoteData";
 import { Check, Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
-import { Row } from "@/ui/layout";
+import { Hint, Row } from "@/ui/layout";
 import { MultiSelect } from "@/ui/MultiSelect";
+import { persistedStore } from "@/ui/persistedStore";
 import { run } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
 import { Conditions } from "./Conditions";
@@ -31,23 +32,22 @@ function blank(collection = ""): BuilderState {
 }
 
 function fieldsOf(sampled: Api["SampledField"][], keywords: string[] | undefined): Field[] {
-    const found = sampled.flatMap(({ names, path, types }) => {
-        const textual =
-            Object.keys(types)
-                .filter((type) => type !== "null")
-                .join() === "string";
-        return names
-            ? [
-                  {
-                      name: names.map((name) => quoted(name, keywords)).join("."),
-                      label: path,
-                      textual,
-                      hasArrays: "array" in types,
-                  },
-              ]
-            : [];
-    });
-    return [...found, { name: "_key", label: "_key", textual: true }];
+    return [...sampled, { names: ["_key"], path: "_key" }].flatMap(({ names, path }) =>
+        names
+            ? { name: names.map((name) => quoted(name, keywords)).join("."), label: path, ...sampledAs(path, sampled) }
+            : [],
+    );
+}
+
+/** The last state in each namespace. */
+const useBuilt = persistedStore<{ states: [string, BuilderState][] }>("builder", "window", { states: [] });
+
+function queryOrError(...input: Parameters<typeof build>): string | Error {
+    try {
+        return build(...input);
+    } catch (error) {
+        return error as Error;
+    }
 }
 
 export default function Builder({
@@ -55,17 +55,23 @@ export default function Builder({
     collections,
     onClose,
 }: Closable & { namespace: string; collections: string[] }) {
-    const [builderState, setBuilderState] = useState(blank(collections[0]));
+    const states = new Map(useBuilt().states);
+    const last = states.get(namespace);
+    const builderState = last && collections.includes(last.collection) ? last : blank(collections[0]);
+    const setBuilderState = (state: BuilderState) =>
+        useBuilt.setState({ states: [...new Map(states).set(namespace, state)] });
     const sample = useQuery(fieldsQuery({ namespace, collection: builderState.collection }));
     const keywords = useQuery(languageQuery).data?.keywords;
     const fields = fieldsOf(sample.data?.fields ?? [], keywords);
-    const query = build(builderState, fields, keywords);
+    const query = queryOrError(builderState, fields, keywords);
     const bound = <K extends keyof BuilderState>(key: K) => ({
         value: builderState[key],
-        onChange: (value: BuilderState[K]) => setBuilderState((before) => ({ ...before, [key]: value })),
+        onChange: (value: BuilderState[K]) => setBuilderState({ ...builderState, [key]: value }),
     });
     const optional = [["", "(nothing)"] as const, ...fields.map(({ name, label }) => [name, label] as const)];
+    const isReady = typeof query === "string" && sample.data !== undefined;
     const submit = () => {
+        if (!isReady) return;
         onClose();
         void run(openTab({ namespace, query, title: builderState.collection }));
     };
@@ -75,7 +81,7 @@ export default function Builder({
             width="md"
             onClose={onClose}
             action={
-                <Button type="submit" variant="contained" onClick={submit}>
+                <Button type="submit" variant="contained" disabled={!isReady} onClick={submit}>
                     Run in a new tab
                 </Button>
             }
@@ -117,8 +123,17 @@ export default function Builder({
                 />
             )}
             <Paper variant="outlined" sx={{ p: 1.5 }}>
-                <pre>{query}</pre>
+                {query instanceof Error ? (
+                    <Hint role="alert" sx={{ color: "error.main" }}>
+                        {query.message}
+                    </Hint>
+                ) : (
+                    <pre>{query}</pre>
+                )}
             </Paper>
+            <Button sx={{ alignSelf: "start" }} onClick={() => setBuilderState(blank(builderState.collection))}>
+                Start over
+            </Button>
         </Sheet>
     );
 }

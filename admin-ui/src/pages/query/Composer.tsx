@@ -5,7 +5,7 @@ import { Button, Tab as TabButton, Tabs } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { lazy } from "react";
 import { collectionsQuery } from "@/api/catalog";
-import { problemOf, NoResponseError } from "@/api/errors";
+import { problemOf } from "@/api/errors";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { Since } from "@/ui/RemoteData";
@@ -135,9 +135,6 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 </Hint>
             </Row>
             <ErrorAlert error={failure?.error} />
-            {failure?.error instanceof NoResponseError && (
-                <Hint>If the query writes, it may have done so: look before you run it again.</Hint>
-            )}
         </Panel>
     );
 }

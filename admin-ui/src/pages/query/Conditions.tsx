@@ -6,7 +6,8 @@ import {
     type ValueEditorProps,
     type ValueSelectorProps,
 } from "react-querybuilder";
-import { type Field, OPERATORS } from "@/aql/build";
+import type { Field } from "@/aql/build";
+import { OPERATORS, takesValue } from "@/aql/comparison";
 import { THEME_COLORS } from "@/ui/theme";
 
 const TRANSLATIONS = {
@@ -49,7 +50,7 @@ const CONTROLS = {
     valueEditor: (control: ValueEditorProps) => (
         <input
             aria-label={control.title}
-            hidden={["null", "notNull"].includes(control.operator)}
+            hidden={!takesValue(control.operator)}
             value={String(control.value)}
             onChange={({ target }) => control.handleOnChange(target.value)}
         />

@@ -3,16 +3,18 @@
 import { Button } from "@mui/material";
 import { queryOptions, useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { type Api, call } from "@/api/call";
+import { type Api, call, send } from "@/api/call";
 import { EndQueryDialog } from "@/results/EndQueryDialog";
+import { ExportDialog } from "@/results/ExportDialog";
 import { TableView } from "@/results/TableView";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
-import { type Closable, Sheet } from "@/ui/dialogs";
+import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { MissingNodes, RemoteData } from "@/ui/RemoteData";
 import { abbreviate, count, counted, duration } from "@/values/format";
+import { parse } from "@/values/json";
 
 type DetachedQuery = Api["DetachedQuery"];
 
@@ -22,14 +24,7 @@ const isUnfinished = ({ state }: DetachedQuery) => ["waiting", "running", "unrea
 
 const listQuery = queryOptions({
     queryKey: ["detached"],
-    queryFn: async ({ client, queryKey }): Promise<Api["DetachedQueryList"]> => {
-        const { items, missing } = await call("get", "/query/detached", {});
-        // A query must stay listed while its node is unreachable, because it may still be writing.
-        const unresponsive = (client.getQueryData<Api["DetachedQueryList"]>(queryKey)?.items ?? [])
-            .filter((one) => missing.includes(one.node_id) && !items.some(({ query_id }) => query_id === one.query_id))
-            .map((one) => (isUnfinished(one) ? { ...one, state: "unreachable" as const } : one));
-        return { missing, items: [...items, ...unresponsive].sort((a, b) => b.started_at.localeCompare(a.started_at)) };
-    },
+    queryFn: () => call("get", "/query/detached", {}),
     refetchInterval: ({ state }) => (state.data?.items.some(isUnfinished) ? 1000 : 30_000),
 });
 
@@ -40,11 +35,11 @@ function DetachedRows({ info, onClose }: Closable & { info: DetachedQuery }) {
         staleTime: "static",
         gcTime: 0,
         initialPageParam: undefined as string | undefined,
-        queryFn: ({ pageParam: cursor }) =>
-            call("get", "/query/detached/{query_id}/rows", {
-                path: { query_id },
-                query: { cursor, limit: cursor ? FURTHER_ROWS : FIRST_ROWS },
-            }),
+        queryFn: async ({ pageParam: cursor }) => {
+            const query = { cursor, limit: cursor ? FURTHER_ROWS : FIRST_ROWS };
+            const { text } = await send("get", "/query/detached/{query_id}/rows", { path: { query_id }, query });
+            return parse(text) as Api["DetachedQueryRows"];
+        },
         getNextPageParam: ({ cursor }) => cursor,
         select: ({ pages }) => pages.flatMap(({ items }) => items),
     });
@@ -67,8 +62,9 @@ function DetachedRows({ info, onClose }: Closable & { info: DetachedQuery }) {
     );
 }
 
-function outcomeOf({ state, error, warnings }: DetachedQuery): string {
-    const notes = new Set([error?.detail, ...warnings.map(({ message }) => message)]);
+function outcomeOf({ state, error, warnings, writes_cascaded }: DetachedQuery): string {
+    const cascades = writes_cascaded && `${count(writes_cascaded)} of its writes by foreign keys`;
+    const notes = new Set([error?.detail, cascades, ...warnings.map(({ message }) => message)]);
     return [state, ...notes].filter(Boolean).join(" · ");
 }
 
@@ -76,14 +72,14 @@ export function DetachedQueries({ namespace }: { namespace: string }) {
     const list = useQuery(listQuery);
     const [ending, setEnding] = useState<DetachedQuery>();
     const [opened, setOpened] = useState<DetachedQuery>();
-    const items = list.data?.items.filter((one) => one.namespace === namespace && one.query) ?? [];
+    const items = list.data?.items.filter((one) => one.namespace === namespace && one.query).toReversed() ?? [];
     if (items.length === 0) return null;
     const columns: Column<DetachedQuery>[] = [
         { name: "Query", wraps: true, cell: ({ query }) => <code>{abbreviate(query, 160)}</code> },
         { name: "State", wraps: true, cell: outcomeOf },
         figures("Time", ({ running_s }) => running_s, duration),
         figures("Read", ({ documents_read }) => documents_read, count),
-        figures("Written", ({ writes_executed }) => writes_executed, count),
+        figures("Written", ({ writes_executed, writes_cascaded = 0 }) => writes_executed + writes_cascaded, count),
         figures("Rows", ({ rows }) => rows, count),
         {
             name: "Actions",
@@ -94,7 +90,19 @@ export function DetachedQueries({ namespace }: { namespace: string }) {
                     </WriteButton>
                 ) : (
                     one.state === "succeeded" &&
-                    one.rows > 0 && <Button onClick={() => setOpened(one)}>Show rows</Button>
+                    one.rows > 0 && (
+                        <>
+                            <Button onClick={() => setOpened(one)}>Show rows</Button>
+                            <DialogButton
+                                reads
+                                dialog={(close) => (
+                                    <ExportDialog source={{ query_id: one.query_id }} name="rows" onClose={close} />
+                                )}
+                            >
+                                Export rows
+                            </DialogButton>
+                        </>
+                    )
                 ),
         },
     ];

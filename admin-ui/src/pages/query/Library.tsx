@@ -1,9 +1,10 @@
 /** Saved queries, stored in the cluster, and this browser's query history. */
 
-import { mdiDeleteOutline, mdiLinkVariant } from "@mdi/js";
+import { mdiDeleteOutline, mdiLinkVariant, mdiPencilOutline } from "@mdi/js";
 import { Button, List, ListItem, ListItemButton, ListItemText, Tab, Tabs } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
+import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { savedQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
@@ -15,10 +16,12 @@ import { Hint, Row } from "@/ui/layout";
 import { usePage } from "@/ui/Pager";
 import { Panel } from "@/ui/Panel";
 import { abbreviate, formatTime } from "@/values/format";
-import { useHistory } from "@/workspace/history";
+import { type Entry, useHistory } from "@/ui/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
 import { LinkDialog } from "./LinkDialog";
+import { RenameDialog } from "./RenameDialog";
+import { SAVED } from "./saved";
 import { thenFocusEditor } from "./typing";
 
 type Matches = (text: string) => boolean;
@@ -27,7 +30,7 @@ const PAGE = 20;
 const LIST = { mx: -2, maxHeight: "65vh", overflow: "auto", overflowWrap: "anywhere" };
 
 function Saved({ namespace, matches }: { namespace: string; matches: Matches }) {
-    const query = useQuery(savedQuery(namespace));
+    const query = useQuery({ ...savedQuery(namespace), refetchInterval: POLL_MS });
     const [page, pager] = usePage(
         query.data?.filter((one) => matches(one.title) || matches(one.query)) ?? [],
         PAGE,
@@ -36,8 +39,9 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
     const writes = useRights().write(namespace);
     const [toConfirm, setToConfirm] = useState<Api["SavedQuery"]>();
     const [linked, setLinked] = useState<Api["SavedQuery"]>();
+    const [renamed, setRenamed] = useState<Api["SavedQuery"]>();
     async function drop(name: string) {
-        await call("delete", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, once: true });
+        await call("delete", SAVED, { path: { namespace, name }, once: true });
         return "The saved query is deleted.";
     }
     return (
@@ -60,6 +64,13 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                                     />
                                     {writes && (
                                         <IconAction
+                                            icon={mdiPencilOutline}
+                                            label={`Rename ${one.title}`}
+                                            onClick={() => setRenamed(one)}
+                                        />
+                                    )}
+                                    {writes && (
+                                        <IconAction
                                             icon={mdiDeleteOutline}
                                             label={`Delete ${one.title}`}
                                             onClick={() => setToConfirm(one)}
@@ -73,6 +84,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
             </RemoteData>
             {pager}
             {linked && <LinkDialog namespace={namespace} saved={linked} onClose={() => setLinked(undefined)} />}
+            {renamed && <RenameDialog namespace={namespace} saved={renamed} onClose={() => setRenamed(undefined)} />}
             {toConfirm && (
                 <ActionDialog
                     danger
@@ -81,17 +93,34 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                     act={() => drop(toConfirm.name)}
                     onClose={() => setToConfirm(undefined)}
                 >
-                    It is gone for everybody who uses {namespace}.
+                    It is gone for everybody who uses {namespace}, and the links to it end.
                 </ActionDialog>
             )}
         </>
     );
 }
 
+function HistoryItem({ entry: { at, outcome, title, namespace, query, typed } }: { entry: Entry }) {
+    const text = (
+        <ListItemText
+            primary={title ?? <code>{abbreviate(query, 90)}</code>}
+            secondary={[outcome, namespace, formatTime(at)].filter(Boolean).join(" · ")}
+        />
+    );
+    if (title) return <ListItem divider>{text}</ListItem>;
+    return (
+        <ListItem disablePadding divider>
+            <ListItemButton onClick={() => thenFocusEditor(() => openTab({ namespace, query, typed }))}>
+                {text}
+            </ListItemButton>
+        </ListItem>
+    );
+}
+
 function History({ matches }: { matches: Matches }) {
     const { entries } = useHistory();
     const [page, pager] = usePage(
-        entries.filter(({ query }) => matches(query)),
+        entries.filter(({ query, title }) => matches(title ?? query)),
         PAGE,
         "queries",
     );
@@ -99,15 +128,8 @@ function History({ matches }: { matches: Matches }) {
     return (
         <>
             <List dense disablePadding sx={LIST}>
-                {page.map(({ at, outcome, ...submitted }, place) => (
-                    <ListItem key={place} disablePadding divider>
-                        <ListItemButton onClick={() => thenFocusEditor(() => openTab(submitted))}>
-                            <ListItemText
-                                primary={<code>{abbreviate(submitted.query, 90)}</code>}
-                                secondary={`${outcome} · ${submitted.namespace} · ${formatTime(at)}`}
-                            />
-                        </ListItemButton>
-                    </ListItem>
+                {page.map((entry, place) => (
+                    <HistoryItem key={place} entry={entry} />
                 ))}
             </List>
             {pager}
@@ -118,7 +140,8 @@ function History({ matches }: { matches: Matches }) {
                 <Button
                     color="error"
                     onClick={() => {
-                        if (confirm("Clear this browser's query history?")) useHistory.setState({ entries: [] });
+                        if (confirm("Clear this browser's query history?"))
+                            useHistory.setState({ entries: entries.filter(({ isPending }) => isPending) });
                     }}
                 >
                     Clear

@@ -1,10 +1,10 @@
 /** Shows the URL of a saved query's rows, and creates a token that can fetch nothing else. */
 
 import { Alert } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { address, type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
+import { useAction } from "@/ui/actions";
 import { Choice, Input, WriteButton } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -28,7 +28,7 @@ export function LinkDialog({ namespace, saved, onClose }: Closable & { namespace
         isPending,
         error,
         data: created,
-    } = useMutation({
+    } = useAction({
         mutationFn: () => call("post", "/access/tokens", { body }),
         // Drops the secret from the cache when the dialog closes.
         gcTime: 0,

@@ -28,7 +28,7 @@ export function Parameters({ tab, onSubmit }: { tab: Tab; onSubmit: () => void }
                     value={(member(tab.typed, name) as string | undefined) ?? ""}
                     onChange={(text) => changeTab(tab.id, { typed: { ...tab.typed, [name]: text } })}
                     onKeyDown={(event) => {
-                        if (event.key === "Enter" && !event.repeat) onSubmit();
+                        if (event.key === "Enter") onSubmit();
                     }}
                     slotProps={{
                         input: {

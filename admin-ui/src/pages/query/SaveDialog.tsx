@@ -1,34 +1,46 @@
+import { Alert } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { call } from "@/api/call";
+import type { Api } from "@/api/call";
 import { savedQuery } from "@/api/catalog";
-import { Input } from "@/ui/controls";
+import { requestOf } from "@/aql/draft";
+import { Check, Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
-import { toCatalogName } from "@/values/format";
-import { requestOf } from "@/workspace/runs";
+import { abbreviate, formatTime } from "@/values/format";
+import { stringify } from "@/values/json";
 import { changeTab, type Tab } from "@/workspace/tabs";
+import { nameFor, save } from "./saved";
+
+const versionOf = (saved?: Pick<Api["SavedQuery"], "name" | "version">) =>
+    `${saved?.name ?? ""} ${saved?.version ?? 0}`;
 
 export function SaveDialog({ tab, onClose }: Closable & { tab: Tab }) {
+    const { namespace, query, params } = requestOf(tab);
     const [typed, setTyped] = useState(tab.title);
-    // Two titles may map to the same name, and must not overwrite each other.
-    const [suffix] = useState(() => crypto.randomUUID().slice(0, 8));
+    const [confirmed, setConfirmed] = useState<string>();
     const title = typed.trim();
-    const replaced = useQuery(savedQuery(tab.namespace)).data?.find((one) => one.title === title);
+    const { data: all } = useQuery(savedQuery(namespace));
+    const replaced = all?.find((one) => one.title === title);
+    const isUnseen = replaced && !(tab.saved?.namespace === namespace && versionOf(tab.saved) === versionOf(replaced));
+    const endsLinks = replaced && stringify([replaced.query, replaced.params]) !== stringify([query, params]);
 
-    async function save() {
-        const { namespace, query, params } = requestOf(tab);
-        const name = replaced?.name ?? `${toCatalogName(title).slice(0, 50)}_${suffix}`;
-        const body = { title, query, params, view: tab.view === "plan" ? "table" : tab.view } as const;
-        await call("put", "/namespaces/{namespace}/queries/{name}", { path: { namespace, name }, body, once: true });
-        changeTab(tab.id, { title });
-        return `Saved in ${namespace}.`;
+    async function act() {
+        const name = replaced?.name ?? nameFor(title, all ?? []);
+        const view = tab.view === "plan" ? "table" : tab.view;
+        const { version } = await save(
+            { namespace, name },
+            { title, query, params, view },
+            replaced ? replaced.version : 0,
+        );
+        changeTab(tab.id, { title, saved: { namespace, name, version } });
+        return `"${title}" is saved in ${namespace}.`;
     }
     return (
         <ActionDialog
             title="Save the query"
             verb={replaced ? "Replace" : "Save"}
-            ready={title !== ""}
-            act={save}
+            ready={title !== "" && all !== undefined && (!isUnseen || confirmed === versionOf(replaced))}
+            act={act}
             onClose={onClose}
         >
             <Input
@@ -36,12 +48,23 @@ export function SaveDialog({ tab, onClose }: Closable & { tab: Tab }) {
                 label="Title"
                 value={typed}
                 onChange={setTyped}
-                helperText={
-                    replaced
-                        ? "A saved query has this title, and will be replaced."
-                        : `Everybody who uses ${tab.namespace} sees it, with the values of its parameters.`
-                }
+                helperText={`Everybody who uses ${namespace} sees it, with the values of its parameters.`}
             />
+            {isUnseen && (
+                <Alert severity="warning">
+                    {tab.saved?.name === replaced.name
+                        ? "This query was changed since you opened it"
+                        : "Another query has this title"}
+                    . Choose another title to keep both. It was saved on {formatTime(replaced.changed_at)}:
+                    <pre>{abbreviate(replaced.query, 600)}</pre>
+                    <Check
+                        label="Replace it with mine"
+                        value={confirmed === versionOf(replaced)}
+                        onChange={(is) => setConfirmed(is ? versionOf(replaced) : undefined)}
+                    />
+                </Alert>
+            )}
+            {endsLinks && <Alert severity="info">Replacing it ends the links to it that have a token.</Alert>}
         </ActionDialog>
     );
 }

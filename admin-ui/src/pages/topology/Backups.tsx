@@ -1,7 +1,8 @@
 import { Alert, LinearProgress } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
+import { useAction } from "@/ui/actions";
 import { WriteButton } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -48,7 +49,7 @@ export function Backups() {
         queryFn: () => call("get", "/api/admin/backups", {}),
         refetchInterval: ({ state }) => (isBusy(state.data) ? 1000 : 10_000),
     });
-    const request = useMutation({ mutationFn: () => call("post", "/api/admin/backups/request", {}) });
+    const request = useAction({ mutationFn: () => call("post", "/api/admin/backups/request", {}) });
     const busy = isBusy(schedule.data);
     const actions = operate && (
         <WriteButton

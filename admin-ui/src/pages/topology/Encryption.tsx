@@ -9,6 +9,7 @@ import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
 import { bytes, count, counted, duration, formatTime } from "@/values/format";
+import { instantOf } from "@/values/times";
 
 type Node = Api["NodeEncryption"];
 
@@ -73,7 +74,7 @@ function Keys({ id, keys, now }: { id: string; keys: Api["EncryptionKeys"]; now:
     const { data_keys, rotation } = keys;
     const age = (since: string) => (
         <time dateTime={since} title={formatTime(since)}>
-            {duration(Math.max(0, Math.round((now - Date.parse(since)) / 1000)))}
+            {duration(Math.max(0, Math.round((now - instantOf(since)) / 1000)))}
         </time>
     );
     const columns: Column<Api["DataKeyUsage"]>[] = [

@@ -1,9 +1,9 @@
 /** Edits one attribute of a document inline. */
 
 import { Button, Popover, Stack } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { orNull } from "@/api/errors";
+import { useAction } from "@/ui/actions";
 import { Choice, Input, WriteButton } from "@/ui/controls";
 import type { Closable } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -16,7 +16,7 @@ import { members, withMember } from "@/values/merge";
 import { type Input as Typed, inputOf, jsonOf, type Kind, KINDS } from "@/values/typed";
 import { ConflictDialog } from "./ConflictDialog";
 import type { Draft } from "./drafts";
-import { type Address, read, type Version, write } from "./stored";
+import { type Address, read, save as saveDocument, type Version } from "./stored";
 
 export interface Cell {
     address: Address;
@@ -30,10 +30,10 @@ function Form({ cell: { address, name, usual }, base, onClose }: Closable & { ce
     const [first] = useState(() => inputOf(members(compact(base.text))?.get(name), usual));
     const [input, setInput] = useState<Typed>(first);
     const [conflict, setConflict] = useState<{ mine: Draft; theirs: Version | null }>();
-    const { mutate, isPending, error } = useMutation({
+    const { mutate, isPending, error } = useAction({
         mutationFn: async () => {
             const text = withMember(base.text, name, jsonOf(input));
-            if (await orNull(write(address, text, base), "precondition_failed")) {
+            if (await saveDocument(address, text, base)) {
                 onClose();
                 notify("The document is saved.");
             } else {
@@ -43,7 +43,7 @@ function Form({ cell: { address, name, usual }, base, onClose }: Closable & { ce
     });
     const save = () => {
         if (input === first) onClose();
-        else if (!isPending) mutate();
+        else mutate();
     };
     return (
         <>

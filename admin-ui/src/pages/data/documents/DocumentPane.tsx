@@ -1,15 +1,15 @@
 import { mdiClose } from "@mdi/js";
 import { Button } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useRef, useState } from "react";
-import { orNull } from "@/api/errors";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
 import { MemberValue } from "@/results/MemberValue";
 import { ParentLink, referencesOf, useForeignKeys } from "@/results/ParentLink";
+import { useAction } from "@/ui/actions";
 import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, WriteButton } from "@/ui/controls";
-import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
+import { type Closable, DialogButton } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
@@ -19,31 +19,11 @@ import { indented, type JsonObject, parse } from "@/values/json";
 import { abbreviate, bytes } from "@/values/format";
 import { isEnd } from "@/values/references";
 import { ConflictDialog } from "./ConflictDialog";
+import { DeleteDialog } from "./DeleteDialog";
 import { type Draft, setDraft, settle, useDraft } from "./drafts";
-import { type Address, documentQuery, read, remove, type Version, write } from "./stored";
+import { type Address, documentQuery, read, revisionOf, save as saveDocument, type Version } from "./stored";
 
 const RELATED_MAX = 8;
-
-function DeleteDialog({
-    address,
-    version,
-    onDeleted,
-    onClose,
-}: Closable & { address: Address; version: Version; onDeleted: () => void }) {
-    // Keeps the version that the user saw, even if a newer one loads while the dialog is open.
-    const [seen] = useState(version);
-    async function act() {
-        await remove(address, seen);
-        setDraft(address, undefined);
-        onDeleted();
-        return "The document is deleted.";
-    }
-    return (
-        <ActionDialog danger title={`Delete ${address.key}?`} verb="Delete" act={act} onClose={onClose}>
-            This cannot be undone.
-        </ActionDialog>
-    );
-}
 
 /** Links to related documents: the parents of foreign keys, the ends of an edge, and similar embeddings. */
 function RelatedLinks({ address: { namespace, collection, key }, text }: { address: Address; text: string }) {
@@ -87,9 +67,9 @@ function DocumentEditor({
     const original = useMemo(() => indented(base.text), [base.text]);
     const size = useMemo(() => new Blob([base.text]).size, [base.text]);
     const [conflict, setConflict] = useState<{ mine: Draft; theirs: Version | null }>();
-    const { mutate, isPending, error, reset } = useMutation({
+    const { mutate, isPending, error, reset } = useAction({
         mutationFn: async (mine: Draft) => {
-            const saved = await orNull(write(address, mine.text, mine.base), "precondition_failed");
+            const saved = await saveDocument(address, mine.text, mine.base);
             if (saved) {
                 settle(address, mine, saved);
                 notify("The document is saved.");
@@ -99,7 +79,7 @@ function DocumentEditor({
         },
     });
     const save = () => {
-        if (writes && draft && !isPending) mutate(draft);
+        if (writes && draft) mutate(draft);
     };
     const edit = (text: string) => setDraft(address, text === original && !isPending ? undefined : { base, text });
     const discard = () => {
@@ -135,7 +115,12 @@ function DocumentEditor({
                     <DialogButton
                         color="error"
                         dialog={(close) => (
-                            <DeleteDialog address={address} version={base} onDeleted={onClose} onClose={close} />
+                            <DeleteDialog
+                                place={{ namespace: address.namespace, collection: address.collection }}
+                                documents={[{ _key: address.key, _rev: revisionOf(base) }]}
+                                onDeleted={onClose}
+                                onClose={close}
+                            />
                         )}
                     >
                         Delete

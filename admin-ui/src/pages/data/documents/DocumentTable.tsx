@@ -10,7 +10,7 @@ import { attributes } from "@/results/shapes";
 import { Icon } from "@/ui/controls";
 import { type Column, DataTable, type Order, shown } from "@/ui/DataTable";
 import { Hint } from "@/ui/layout";
-import { documentHref, setParameters, useParameters, withParameters } from "@/ui/route";
+import { documentHref, useParameters, withParameters } from "@/ui/route";
 import { THEME_COLORS } from "@/ui/theme";
 import { abbreviate, bytes } from "@/values/format";
 import { member } from "@/values/json";
@@ -18,7 +18,7 @@ import { isEnd, isUuid } from "@/values/references";
 import { kindOf } from "@/values/typed";
 import { type Cell, CellEditor } from "./CellEditor";
 import { useDraft } from "./drafts";
-import { dimensionsOf, type Item } from "./listing";
+import { changeView, dimensionsOf, type Item } from "./listing";
 
 // Plain DOM elements for speed, because a page has 1,500 of them.
 const TableStyles = styled("div")({
@@ -187,7 +187,7 @@ export function DocumentTable({ place, items, current, empty, order, selected, o
             cell: (item) => memberCell(item, name),
         }));
     const sort = (wanted?: Order) =>
-        setParameters({
+        changeView({
             sort: wanted && !wanted.descending ? [wanted.field] : [],
             "sort-desc": wanted?.descending ? [wanted.field] : [],
         });

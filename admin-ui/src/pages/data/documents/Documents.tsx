@@ -6,6 +6,7 @@ import { useRights } from "@/api/rights";
 import { sorted, serializeCondition } from "@/aql/filter";
 import { typedParameters } from "@/aql/text";
 import { ExportDialog } from "@/results/ExportDialog";
+import { REPEATABLE } from "@/ui/actions";
 import { RemoteData } from "@/ui/RemoteData";
 import { Input } from "@/ui/controls";
 import { DialogButton } from "@/ui/dialogs";
@@ -19,7 +20,7 @@ import { openTab } from "@/workspace/tabs";
 import { DocumentPane } from "./DocumentPane";
 import { DocumentTable } from "./DocumentTable";
 import { Filter } from "./Filter";
-import { loopQuery, matchesQuery, pageQuery, type View, viewOf } from "./listing";
+import { changeView, loopQuery, matchesQuery, pageQuery, type View, viewOf } from "./listing";
 import { NewDocument } from "./NewDocument";
 import { Selection } from "./Selection";
 
@@ -63,14 +64,15 @@ function Matches({ place, view: { conditions, order } }: { place: CollectionPath
 const NONE: ReadonlySet<string> = new Set();
 
 function List({ place, view, current }: { place: CollectionPath; view: View; current?: string }) {
-    // Changing the filter or the order resets the page and the selection.
-    const identity = JSON.stringify([view.conditions.map(serializeCondition), view.order]);
-    const start = { identity, starts: [] as string[], selected: NONE };
-    const [kept, keep] = useState(start);
-    if (kept.identity !== identity) keep(start);
-    const { starts, selected } = kept.identity === identity ? kept : start;
-    const turn = (to: string[]) => keep({ ...start, starts: to });
-    const select = (keys: ReadonlySet<string>) => keep({ identity, starts, selected: keys });
+    // Where each page after the first starts, up to the current one.
+    const starts = useParameters().getAll("page");
+    const turn = (page: string[]) => setParameters({ page });
+    // The selection belongs to one page.
+    const identity = JSON.stringify([view.conditions.map(serializeCondition), view.order, starts]);
+    const [kept, keep] = useState({ identity, selected: NONE });
+    if (kept.identity !== identity) keep({ identity, selected: NONE });
+    const selected = kept.identity === identity ? kept.selected : NONE;
+    const select = (keys: ReadonlySet<string>) => keep({ identity, selected: keys });
 
     const listing = useQuery({ ...pageQuery(place, view, starts.at(-1)), placeholderData: keepPreviousData });
     const { items = [], next } = listing.data ?? {};
@@ -105,10 +107,10 @@ function List({ place, view, current }: { place: CollectionPath; view: View; cur
                     />
                 )}
                 {listing.isError && view.order && (
-                    <Button onClick={() => setParameters({ sort: [], "sort-desc": [] })}>Stop sorting</Button>
+                    <Button onClick={() => changeView({ sort: [], "sort-desc": [] })}>Stop sorting</Button>
                 )}
                 {(starts.length > 0 || next) && (
-                    <Row sx={{ ml: "auto" }}>
+                    <Row {...REPEATABLE} sx={{ ml: "auto" }}>
                         <Hint aria-live="polite">Page {starts.length + 1}</Hint>
                         <Button disabled={starts.length === 0} onClick={() => turn(starts.slice(0, -1))}>
                             Previous page
@@ -171,7 +173,7 @@ export function Documents({ place, documentKey }: { place: CollectionPath; docum
                 {view instanceof Error ? (
                     <>
                         <ErrorAlert error={view} />
-                        <Button sx={{ alignSelf: "start" }} onClick={() => setParameters({ where: [] })}>
+                        <Button sx={{ alignSelf: "start" }} onClick={() => changeView({ where: [] })}>
                             Clear the filter
                         </Button>
                     </>

@@ -2,13 +2,16 @@ import { Autocomplete, Button, Chip, TextField } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
 import { fieldsQuery, type CollectionPath } from "@/api/catalog";
-import { type Condition, FILTER_OPERATORS, takesValue, serializeCondition } from "@/aql/filter";
+import { operandOf, sampledAs, takesValue } from "@/aql/comparison";
+import { type Condition, FILTER_OPERATORS, serializeCondition } from "@/aql/filter";
 import { Choice, Input } from "@/ui/controls";
-import { Row } from "@/ui/layout";
-import { setParameters } from "@/ui/route";
-import { abbreviate, listed } from "@/values/format";
-import { fromTyped, stringify } from "@/values/json";
+import { ErrorAlert } from "@/ui/ErrorAlert";
+import { Hint, Row } from "@/ui/layout";
+import { abbreviate } from "@/values/format";
+import { stringify } from "@/values/json";
 import { isEnd } from "@/values/references";
+import { missingAttribute } from "@/values/spelling";
+import { changeView } from "./listing";
 
 function described({ path, operator, value }: Condition): string {
     const words = FILTER_OPERATORS.find(({ name }) => name === operator)?.label.replace(/ \(.*/, "");
@@ -24,33 +27,37 @@ interface Props {
 
 /** Adds and removes the conditions of the document list, all of which must hold. */
 export function Filter({ place, conditions, children }: Props) {
-    const fields = useQuery(fieldsQuery(place)).data?.fields ?? [];
+    const sample = useQuery(fieldsQuery(place));
+    const fields = sample.data?.fields ?? [];
     const sampled = fields.filter(({ names }) => names);
     const [field, setField] = useState("");
     const [operator, setOperator] = useState("==");
     const [typed, setTyped] = useState("");
+    const [refusal, setRefusal] = useState<Error>();
+    const attribute = sampledAs(field, fields);
     const first = useRef<HTMLInputElement>(null);
-    const change = (all: Condition[]) => setParameters({ where: [...new Set(all.map(serializeCondition))] });
+    const change = (all: Condition[]) => changeView({ where: [...new Set(all.map(serializeCondition))] });
     const remove = (kept: Condition[]) => {
         change(kept);
         first.current?.focus();
     };
     function add() {
-        const known = sampled.find(({ path }) => path === field);
-        const elements = fields.find(({ path }) => path === `${field}[*]`);
-        const types = Object.keys({ ...known?.types, ...elements?.types }).filter(
-            (type) => type !== "null" && type !== "array",
-        );
-        const isTextTest = ["CONTAINS", "STARTS_WITH"].includes(operator);
-        // If all values of the field are strings, 007 is parsed as a string too.
-        const textual = field === "_key" || types.join() === "string" || isTextTest;
-        const isJson = (text: string) =>
-            operator === "MATCHES" || /^".*"$/.test(text) || (elements && !isTextTest && text.startsWith("["));
-        const read = (text: string) => (textual && !isJson(text) ? text : fromTyped(text));
-        const value = operator === "IN" ? listed(typed).map(read) : read(typed);
-        change([...conditions, { path: known?.names ?? field.split("."), operator, value }]);
-        setTyped("");
+        const path = sampled.find((one) => one.path === field)?.names ?? field.split(".");
+        try {
+            const value = operandOf(operator, typed, attribute);
+            change([...conditions, { path, operator, value, isTime: attribute.type === "time" || undefined }]);
+            setTyped("");
+            setRefusal(undefined);
+        } catch (error) {
+            setRefusal(new Error(`${field}: ${(error as Error).message}`));
+        }
     }
+    const paths = sampled.map(({ path }) => path);
+    // The sample does not reach every depth, so only a path's first name is checked.
+    const hints = new Set(
+        conditions.flatMap(({ path: [name = ""] }) => missingAttribute(name, paths, place.collection) ?? []),
+    );
+    const example = attribute.type === "time" ? "2026-01-08 12:00 UTC" : isEnd(field) ? "collection/key" : undefined;
     return (
         <>
             <form
@@ -67,7 +74,7 @@ export function Filter({ place, conditions, children }: Props) {
                         forcePopupIcon
                         size="small"
                         sx={{ flex: "1 1 130px", maxWidth: 220 }}
-                        options={[...new Set([...sampled.map(({ path }) => path), "_key"])]}
+                        options={[...new Set([...paths, "_key"])]}
                         inputValue={field}
                         onInputChange={(_, text) => setField(text)}
                         renderInput={(input) => <TextField {...input} inputRef={first} label="Filter by field" />}
@@ -81,19 +88,23 @@ export function Filter({ place, conditions, children }: Props) {
                     {takesValue(operator) && (
                         <Input
                             label="Value"
-                            placeholder={
-                                operator === "MATCHES" ? '{"$size": 2}' : isEnd(field) ? "collection/key" : undefined
-                            }
+                            placeholder={operator === "MATCHES" ? '{"$size": 2}' : example}
                             sx={{ flex: "1 1 130px", maxWidth: 260 }}
                             value={typed}
                             onChange={setTyped}
                         />
                     )}
-                    <Button type="submit" variant="outlined" size="medium" disabled={!field}>
+                    <Button type="submit" variant="outlined" size="medium" disabled={!field || !sample.isFetched}>
                         Add filter
                     </Button>
                 </Row>
             </form>
+            <ErrorAlert error={refusal} />
+            {[...hints].map((hint) => (
+                <Hint key={hint} role="note">
+                    {hint}
+                </Hint>
+            ))}
             {conditions.length > 0 && (
                 <Row>
                     {conditions.map((condition) => {

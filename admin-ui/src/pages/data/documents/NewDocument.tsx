@@ -24,7 +24,7 @@ export function NewDocument({
         const created = await orNull(insert(), "precondition_failed");
         if (created === null) throw new Error("Another document has this key.");
         onCreated(created);
-        return "The document is created.";
+        return `The document ${created} is created.`;
     }
     return (
         <ActionDialog

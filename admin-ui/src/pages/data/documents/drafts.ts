@@ -1,7 +1,7 @@
 /** Unsaved edits, which survive navigation and reloads. */
 
 import { useSession } from "@/api/session";
-import { persistedStore } from "@/workspace/persistedStore";
+import { persistedStore } from "@/ui/persistedStore";
 import type { Address, Version } from "./stored";
 
 export interface Draft {

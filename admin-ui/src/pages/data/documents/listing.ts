@@ -7,8 +7,9 @@ import type { CollectionPath } from "@/api/catalog";
 import { rowsOf } from "@/api/rows";
 import { type Condition, conditionOf, matching, sorted, type Statement, serializeCondition } from "@/aql/filter";
 import type { Order } from "@/ui/DataTable";
+import { setParameters } from "@/ui/route";
 import { isEmbeddingSize } from "@/values/embeddings";
-import { type JsonObject, member } from "@/values/json";
+import { isNumber, type JsonObject, member } from "@/values/json";
 import { ENTITIES, keyOf } from "./stored";
 
 export const PAGE = 50;
@@ -43,6 +44,11 @@ export function viewOf(parameters: URLSearchParams): View {
     conditions: parameters.getAll("where").map(conditionOf),
     order: field === null ? undefined : { field, descending: ascending === null },
   };
+}
+
+/** Changes the filter or the order in the URL, and returns to the first page. */
+export function changeView(changes: Partial<Record<"where" | "sort" | "sort-desc", readonly string[]>>): void {
+  setParameters({ ...changes, page: [] });
 }
 
 // Only keys pass through the sort, and documents are shortened as the entity listing shortens them.
@@ -114,7 +120,7 @@ async function withVectors({ namespace, collection }: CollectionPath, page: Page
 /** The dimensions of a member, if it is an embedding. */
 export function dimensionsOf({ doc, vectors }: Item, name: string): number | undefined {
   const value = member(doc, name);
-  const isVector = Array.isArray(value) && value.every((one) => typeof one === "number");
+  const isVector = Array.isArray(value) && value.every(isNumber);
   const length = isVector ? value.length : member(vectors, name);
   return typeof length === "number" && isEmbeddingSize(name, length) ? length : undefined;
 }

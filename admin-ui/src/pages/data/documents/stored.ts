@@ -5,6 +5,7 @@ import { cache } from "@/api/cache";
 import { send } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
 import { orNull } from "@/api/errors";
+import { recordWrite } from "@/ui/history";
 import { checked } from "@/values/json";
 
 export type Address = CollectionPath & { key: string };
@@ -39,13 +40,18 @@ export async function write(path: Address, typed: string, over: Version | null):
   return version;
 }
 
-/** Long enough for a large cascade to report its progress. */
-const REMOVE_DEADLINE_MS = 35_000;
-
-export async function remove(path: Address, version: Version): Promise<void> {
-  const header = { "If-Match": version.etag };
-  await send("delete", `${ENTITIES}/{key}`, { path, header, once: true, deadlineMs: REMOVE_DEADLINE_MS });
+/** Writes an edit, and records it in the history. Null if another client has changed the document. */
+export async function save(path: Address, text: string, over: Version): Promise<Version | null> {
+  let saved: Version | null = null;
+  await recordWrite({ namespace: path.namespace, title: `Edit ${path.key} in ${path.collection}` }, async () => {
+    saved = await orNull(write(path, text, over), "precondition_failed");
+    return saved ? "The document is saved." : "Not saved: another client has changed it.";
+  });
+  return saved;
 }
+
+/** The `_rev` of a version. */
+export const revisionOf = ({ etag }: Version): string => etag.slice(1, -1);
 
 /** A compressing proxy rewrites the ETag to `W/"7"` or `"7-gzip"`. */
 function etagOf(headers: Headers): string {

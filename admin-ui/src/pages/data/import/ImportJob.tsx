@@ -1,21 +1,32 @@
 /** An uploaded file, from its preview to the end of its import. */
 
 import { Alert, Box, Button, LinearProgress, Stack } from "@mui/material";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { cache } from "@/api/cache";
 import { type Api, call } from "@/api/call";
+import { useAction } from "@/ui/actions";
 import { RemoteData } from "@/ui/RemoteData";
 import { Input, WriteButton } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
+import { noteWrite } from "@/ui/history";
 import { Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { go } from "@/ui/route";
-import { withChoice, forget, startLoad, withOption, type Job, type Settings, useJob } from "./job";
-import { Preview, Progress, Ambiguities } from "./reports";
+import { withChoice, forget, setJob, startLoad, withOption, withoutFormat, type Job, type Settings } from "./job";
+import { Ambiguities, Preview, Progress, sumsOf } from "./reports";
 import { ReadingOptions, StoringOptions } from "./settings";
 
 const isBusy = (found?: Api["FileImport"]) => found?.state === "reading" || found?.state === "loading";
+
+/** Keeps the history's entry of an import up to date. */
+function recorded({ namespace, load }: Job, found: Api["FileImport"]): Api["FileImport"] {
+    if (found.progress && load) {
+        const outcome = sumsOf(found.progress) + (found.state === "done" ? "" : ` (${found.state})`);
+        noteWrite(load.id, { namespace, title: `Import ${found.file_name} into ${load.collection}` }, outcome);
+    }
+    return found;
+}
 
 export function ImportJob({ job }: { job: Job }) {
     const { import_id, namespace, collection, options } = job;
@@ -23,11 +34,11 @@ export function ImportJob({ job }: { job: Job }) {
     const queryKey = ["import", import_id];
     const query = useQuery({
         queryKey,
-        queryFn: () => call("get", "/imports/{import_id}", { path }),
+        queryFn: async () => recorded(job, await call("get", "/imports/{import_id}", { path })),
         // Polling also keeps the upload from expiring.
         refetchInterval: ({ state }) => (isBusy(state.data) ? 400 : 30_000),
     });
-    const step = useMutation({
+    const step = useAction({
         mutationFn: (ask: () => Promise<Api["FileImport"]>) => ask(),
         onSuccess: (found) => cache.setQueryData(queryKey, found),
         scope: { id: import_id },
@@ -37,14 +48,14 @@ export function ImportJob({ job }: { job: Job }) {
     if (query.data?.preview && query.data.preview !== preview) setPreview(query.data.preview);
 
     const change = (changed: Settings) => {
-        useJob.setState({ job: { ...job, options: changed } });
+        setJob(job, { ...job, options: changed });
         if (!changed.edge_from !== !changed.edge_to) return; // the other end is still to be chosen
         step.mutate(() => call("post", "/imports/{import_id}/preview", { path, body: { options: changed } }));
     };
     const start = () => step.mutate(() => startLoad(job, query.data?.size ?? 0));
     const cancel = () => step.mutate(() => call("post", "/imports/{import_id}/cancel", { path }));
     const leave = () => {
-        useJob.setState({ job: undefined });
+        setJob(job, undefined);
         // The node deletes an abandoned upload when it expires.
         forget(import_id).catch(console.warn);
     };
@@ -90,7 +101,7 @@ export function ImportJob({ job }: { job: Job }) {
                             {found.error && <Alert severity="error">{found.error}</Alert>}
                             {state === "cancelled" && (
                                 <Alert severity="warning">
-                                    {job.staged
+                                    {job.load?.staged
                                         ? "Stopped. The collection was not created; Import starts over."
                                         : "Stopped. The rows that are stored stay; Import stores the others."}
                                 </Alert>
@@ -129,7 +140,7 @@ export function ImportJob({ job }: { job: Job }) {
                             label="Collection"
                             helperText="It is created if there is none."
                             value={collection}
-                            onChange={(name) => useJob.setState({ job: { ...job, collection: name } })}
+                            onChange={(name) => setJob(job, { ...job, collection: name })}
                         />
                         <StoringOptions columns={preview?.columns.map(({ name }) => name) ?? []} {...settings} />
                         <WriteButton
@@ -143,7 +154,10 @@ export function ImportJob({ job }: { job: Job }) {
                             Import
                         </WriteButton>
                     </Panel>
-                    <Panel title="File format" actions={<Button onClick={() => change({})}>Reset all</Button>}>
+                    <Panel
+                        title="File format"
+                        actions={<Button onClick={() => change(withoutFormat(options))}>Reset the format</Button>}
+                    >
                         <ReadingOptions {...settings} />
                     </Panel>
                 </Stack>

@@ -1,7 +1,7 @@
 import { Box, Button, LinearProgress, Link, Stack, Typography } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
 import { useRef, useState } from "react";
 import { useRights } from "@/api/rights";
+import { useAction } from "@/ui/actions";
 import { WriteButton } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
@@ -10,7 +10,7 @@ import { Panel } from "@/ui/Panel";
 import { href } from "@/ui/route";
 import { toCatalogName } from "@/values/format";
 import { ImportJob } from "./ImportJob";
-import { upload, useJob } from "./job";
+import { setJob, upload, useJob } from "./job";
 
 interface Props {
     namespace: string;
@@ -22,23 +22,17 @@ function Upload({ namespace, into }: Props) {
     const [share, setShare] = useState(0);
     const chooser = useRef<HTMLInputElement>(null);
     const sending = useRef<AbortController>();
-    const { mutate, isPending, error } = useMutation({
+    const { mutate, isPending, error } = useAction({
         mutationFn: async (file: File) => {
             setShare(0);
             sending.current = new AbortController();
             const import_id = await upload(file, setShare, sending.current.signal);
-            useJob.setState({
-                job: {
-                    import_id,
-                    namespace,
-                    collection: into ?? toCatalogName(file.name.replace(/(\.[a-z]\w*)+$/i, "")),
-                    options: {},
-                },
-            });
+            const collection = into ?? toCatalogName(file.name.replace(/(\.[a-z]\w*)+$/i, ""));
+            setJob({ namespace, into }, { import_id, namespace, into, collection, options: {} });
         },
     });
     const take = (files: FileList | null) => {
-        if (files?.[0] && !isPending) mutate(files[0]);
+        if (files?.[0]) mutate(files[0]);
     };
     return (
         <Panel title="File">
@@ -97,13 +91,14 @@ function Upload({ namespace, into }: Props) {
 
 export function ImportView(props: Props) {
     const may = useRights();
-    const job = useJob(({ job }) => (job && may.write(job.namespace) ? job : undefined));
-    const { namespace } = job ?? props;
+    const job = useJob(props);
+    const { namespace, into } = props;
     if (!may.write(namespace)) return <NotAllowed needs={`writer in ${namespace}`} />;
     return (
         <Stack>
             <Typography variant="h1">
                 Import into <Link href={href("data", namespace)}>{namespace}</Link>
+                {into && ` / ${into}`}
             </Typography>
             {job ? <ImportJob key={job.import_id} job={job} /> : <Upload {...props} />}
         </Stack>

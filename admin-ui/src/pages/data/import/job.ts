@@ -1,10 +1,10 @@
-/** The import job of this window. It runs on the node, so it survives navigation and reloads. */
+/** The import jobs of this window. They run on the node, so they survive navigation and reloads. */
 
 import { type Api, call } from "@/api/call";
 import { orNull } from "@/api/errors";
 import { currentRights } from "@/api/rights";
 import { isObject } from "@/values/json";
-import { persistedStore } from "@/workspace/persistedStore";
+import { persistedStore } from "@/ui/persistedStore";
 
 export type Settings = Api["ImportSettings"];
 
@@ -12,15 +12,27 @@ export interface Job {
   import_id: string;
   namespace: string;
   collection: string;
+  /** The collection on whose page it was begun, if any. */
+  into?: string;
   options: Settings;
-  /** Whether its latest load was staged, so that nothing stays unless all does. */
-  staged?: boolean;
+  /** Its latest load. Of a staged one, nothing stays unless all does. */
+  load?: { id: string; collection: string; staged: boolean };
 }
 
 /** A smaller file is written about as fast. */
 const STAGED_BYTES_MIN = 1 << 20;
 
-export const useJob = persistedStore<{ job?: Job }>("import", "window", {});
+type Origin = Pick<Job, "namespace" | "into">;
+
+const useJobs = persistedStore<{ jobs: Job[] }>("imports", "window", { jobs: [] });
+const isFrom = (origin: Origin) => (job: Job) => job.namespace === origin.namespace && job.into === origin.into;
+
+/** Each page that offers an import has its own, so that no file is aimed at another page's target. */
+export const useJob = (origin: Origin): Job | undefined => useJobs(({ jobs }) => jobs.find(isFrom(origin)));
+
+export function setJob(origin: Origin, job: Job | undefined): void {
+  useJobs.setState(({ jobs }) => ({ jobs: [...jobs.filter((one) => !isFrom(origin)(one)), ...(job ? [job] : [])] }));
+}
 
 async function base64(blob: Blob): Promise<string> {
   return btoa(Array.from(new Uint8Array(await blob.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
@@ -55,12 +67,13 @@ export async function upload(file: File, progress: (share: number) => void, sign
 /** Starts the load. A large file for a new collection is staged, if the caller may. */
 export async function startLoad(job: Job, size: number): Promise<Api["FileImport"]> {
   const { import_id, namespace, collection, options } = job;
-  const start = (staged: boolean) => {
-    useJob.setState({ job: { ...job, staged } });
-    return call("post", "/imports/{import_id}/start", {
+  const start = async (staged: boolean) => {
+    const started = await call("post", "/imports/{import_id}/start", {
       path: { import_id },
       body: { namespace, collection, options: staged ? { ...options, staged } : options },
     });
+    setJob(job, { ...job, load: { id: crypto.randomUUID(), collection, staged } });
+    return started;
   };
   const mayStage = size >= STAGED_BYTES_MIN && currentRights().manage(namespace);
   // The conflict says that the collection exists.
@@ -73,6 +86,13 @@ export function withOption(options: Settings, name: string, value: unknown): Set
   const others = Object.entries(options).filter(([other]) => other !== name);
   const empty = value === "" || (Array.isArray(value) && value.length === 0);
   return Object.fromEntries(empty ? others : [...others, [name, value]]);
+}
+
+const STORING = ["key", "on_duplicate", "model", "edge_from", "edge_to", "table", "types"];
+
+/** Removes the options that say how the file is read, so that the node detects its format again. */
+export function withoutFormat(options: Settings): Settings {
+  return Object.fromEntries(Object.entries(options).filter(([name]) => STORING.includes(name)));
 }
 
 /** Sets the option that resolves an ambiguity of the file. */

@@ -1,13 +1,13 @@
 /** The preview, ambiguities and progress of an import. */
 
 import { Alert, Button, NativeSelect } from "@mui/material";
-import { useMutation } from "@tanstack/react-query";
 import type { Api } from "@/api/call";
+import { useAction } from "@/ui/actions";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { downloadJson } from "@/ui/download";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
-import { member } from "@/values/json";
+import { indented, member, stringify } from "@/values/json";
 import { count, counted } from "@/values/format";
 import { allRejects, withOption } from "./job";
 import type { SettingsProps } from "./settings";
@@ -18,6 +18,12 @@ const REJECTED: Column<Api["RejectedRow"]>[] = [
     { name: "Reason", wraps: true, cell: ({ reason }) => reason },
     { name: "Content", wraps: true, value: ({ record }) => record },
 ];
+
+function labelOf({ option, value, meaning }: Api["ImportChoice"]): string {
+    if (option === "decimal") return `${meaning}, with a decimal ${value === "." ? "point" : "comma"}`;
+    if (option === "dates") return `${meaning} (${String(value).replace("-", " ")})`;
+    return option === "sheet" ? `the sheet ${String(value)}` : meaning;
+}
 
 export function Ambiguities({
     questions,
@@ -32,8 +38,7 @@ export function Ambiguities({
             <Row sx={{ mt: 1 }}>
                 {choices.map((choice, at) => (
                     <Button key={at} variant="outlined" onClick={() => onAnswer(choice)}>
-                        {typeof choice.value === "string" && `${choice.value}: `}
-                        {choice.meaning}
+                        {labelOf(choice)}
                     </Button>
                 ))}
             </Row>
@@ -99,6 +104,17 @@ export function Preview({
     );
 }
 
+export function sumsOf({ written, unchanged, skipped, rejected }: Api["ImportProgress"]): string {
+    return [
+        `${counted(written, "row")} written`,
+        unchanged && `${count(unchanged)} there already`,
+        skipped && `${count(skipped)} left out`,
+        rejected && `${count(rejected)} rejected`,
+    ]
+        .filter(Boolean)
+        .join(", ");
+}
+
 export function Progress({
     importId,
     progress,
@@ -108,18 +124,11 @@ export function Progress({
     progress: Api["ImportProgress"];
     done: boolean;
 }) {
-    const { written, unchanged, skipped, rejected, rejected_rows, notes } = progress;
-    const rejects = useMutation({
-        mutationFn: async () => downloadJson(JSON.stringify(await allRejects(importId), null, 2), "rejected.json"),
+    const { rejected, rejected_rows, notes } = progress;
+    const rejects = useAction({
+        mutationFn: async () => downloadJson(indented(stringify(await allRejects(importId))), "rejected.json"),
     });
-    const sums = [
-        `${counted(written, "row")} written`,
-        unchanged && `${count(unchanged)} there already`,
-        skipped && `${count(skipped)} left out`,
-        rejected && `${count(rejected)} rejected`,
-    ]
-        .filter(Boolean)
-        .join(", ");
+    const sums = sumsOf(progress);
     return (
         <>
             {done ? (

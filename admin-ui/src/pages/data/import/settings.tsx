@@ -4,7 +4,7 @@ import { useState } from "react";
 import { Check, Choice, Input } from "@/ui/controls";
 import { Hint, Tiles } from "@/ui/layout";
 import { MultiSelect } from "@/ui/MultiSelect";
-import { listed } from "@/values/format";
+import { readList } from "@/values/input";
 import type { Settings } from "./job";
 
 export interface SettingsProps {
@@ -128,8 +128,8 @@ export function ReadingOptions({ options, set }: SettingsProps) {
                 <CommittedInput
                     label="No value"
                     placeholder="NA, -"
-                    value={options.nulls?.join(", ")}
-                    onChange={(nulls) => set("nulls", listed(nulls))}
+                    value={options.nulls?.map((one) => (/^$|[,"]/.test(one) ? JSON.stringify(one) : one)).join(", ")}
+                    onChange={(nulls) => set("nulls", readList(nulls, "string"))}
                 />
             </Tiles>
         </>

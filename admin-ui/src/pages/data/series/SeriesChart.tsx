@@ -8,7 +8,7 @@ import type { CollectionPath } from "@/api/catalog";
 import { SERIES_MAX } from "@/results/series";
 import { Chart, type Point } from "@/ui/Chart";
 import { Check, Choice, Input } from "@/ui/controls";
-import { DataTable, figures } from "@/ui/DataTable";
+import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { FitToWindow } from "@/ui/FitToWindow";
 import { Hint, Row } from "@/ui/layout";
@@ -16,10 +16,20 @@ import { MultiSelect } from "@/ui/MultiSelect";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { href, setParameters, useParameters } from "@/ui/route";
+import { ZoneChoice } from "@/ui/ZoneChoice";
 import { type ChartZoom, ZoomButtons } from "@/ui/zoom";
-import { count, duration, formatTime } from "@/values/format";
+import { count, timeFormat } from "@/values/format";
 import type { Range } from "@/values/ranges";
-import { type Overview, overviewQuery, type SeriesRequest, stepOf, TAG_VALUES_MAX, windowsQuery } from "./source";
+import { fromWallClock, instantOf, LOCAL_ZONE, wallClock, ZONES } from "@/values/times";
+import {
+    type Overview,
+    overviewQuery,
+    type SeriesRequest,
+    TAG_VALUES_MAX,
+    type TagValue,
+    windowsQuery,
+} from "./source";
+import { areDays, LENGTHS, usualLength, WINDOWS_MAX } from "./windows";
 
 const AGGREGATES = ["avg", "min", "max", "sum", "count"];
 const LAST_MINUTES = [
@@ -33,26 +43,30 @@ const LAST_MINUTES = [
 const LINES_AT_FIRST = 6;
 const MINUTE = 60_000;
 
-const precise = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 6 });
-const words = (value: number) => precise.format(value);
+const NO_TAG = "(none)";
 
-/** Formats a time for a `datetime-local` input. */
-const local = (at: number) => new Date(at - new Date(at).getTimezoneOffset() * MINUTE).toISOString().slice(0, 16);
+/** Names a series in the URL and the legend. A tag that has the very text of `NO_TAG` is quoted. */
+const labelOf = (value: TagValue) => (value === NO_TAG ? `"${NO_TAG}"` : (value ?? NO_TAG));
+const tagValueOf = (label: string) => (label === NO_TAG ? null : label === labelOf(NO_TAG) ? NO_TAG : label);
 
-function seriesRequestOf(
+type Selection = Omit<SeriesRequest, "window">;
+
+function selectionOf(
     parameters: URLSearchParams,
-    { fields, tags, extent }: Overview,
+    { fields, tags, extent, lacksZone }: Overview,
     now: number,
-): SeriesRequest | Error {
+): Selection | Error {
     const field = parameters.get("field") ?? fields[0] ?? "";
     const aggregate = parameters.get("aggregate") ?? "avg";
     // The tag with the most values that still fit into a chart.
     const varying = [...tags].filter(([, values]) => values.length > 1).sort(([, a], [, b]) => b.length - a.length);
     const usual = varying.find(([, values]) => values.length <= SERIES_MAX) ?? varying.at(-1);
     const by = parameters.get("by") ?? usual?.[0] ?? "";
-    const values = parameters.has("only") ? parameters.getAll("only") : (tags.get(by) ?? []).slice(0, LINES_AT_FIRST);
+    const values = parameters.has("only")
+        ? parameters.getAll("only").map(tagValueOf)
+        : (tags.get(by) ?? []).slice(0, LINES_AT_FIRST);
     const last = parameters.get("last");
-    const bound = (name: keyof Range) => (parameters.has(name) ? Date.parse(parameters.get(name) ?? "") : extent[name]);
+    const bound = (name: keyof Range) => (parameters.has(name) ? instantOf(parameters.get(name) ?? "") : extent[name]);
     const range =
         last === null ? { from: bound("from"), to: bound("to") } : { from: now - Number(last) * MINUTE, to: now };
     if (!fields.includes(field)) return new Error(`There is no numeric field ${field}.`);
@@ -60,7 +74,17 @@ function seriesRequestOf(
     if (by && !tags.has(by)) return new Error(`There is no tag ${by}.`);
     if (isNaN(new Date(range.from).getTime() + new Date(range.to).getTime()))
         return new Error("The time range is not valid.");
-    return { ...range, field, aggregate, tag: by || undefined, values: values.slice(0, SERIES_MAX) };
+    const zone = lacksZone ? undefined : (parameters.get("zone") ?? LOCAL_ZONE);
+    if (zone && !ZONES.includes(zone)) return new Error(`There is no time zone ${zone}.`);
+    return { ...range, field, aggregate, tag: by || undefined, values: values.slice(0, SERIES_MAX), zone };
+}
+
+/** Why a range cannot be drawn; undefined if it can. */
+function obstacleOf({ from, to, window }: SeriesRequest): string | undefined {
+    if (from >= to) return "The range has to start before it ends.";
+    const windows = Math.ceil((to - from) / window.ms);
+    if (windows <= WINDOWS_MAX) return undefined;
+    return `This range has ${count(windows)} such windows, and a chart at most ${count(WINDOWS_MAX)}. Choose a longer window or a shorter range.`;
 }
 
 /** The zoom is kept apart from the chosen time range, to which a reset returns. */
@@ -71,15 +95,26 @@ function zoomOf(parameters: URLSearchParams, bounds: Range): ChartZoom | Error {
         setParameters({ zoom: seconds.map((second) => new Date(second * 1000).toISOString()) });
     };
     if (!parameters.has("zoom")) return { bounds, onChange };
-    const [from = NaN, to = NaN] = parameters.getAll("zoom").map(Date.parse);
+    const [from = NaN, to = NaN] = parameters.getAll("zoom").map(instantOf);
     return from < to ? { bounds, range: { from, to }, onChange } : new Error("The zoomed range is not valid.");
 }
 
 /** Commits on blur or Enter; otherwise each digit of a year would load another range. */
-function TimeField({ label, value, onChange }: { label: string; value: number; onChange: (at: string) => void }) {
+function TimeField({
+    label,
+    value,
+    zone = "UTC",
+    onChange,
+}: {
+    label: string;
+    value: number;
+    zone?: string;
+    onChange: (at: string) => void;
+}) {
     const [typed, setTyped] = useState<string>();
     const commit = () => {
-        if (typed && !isNaN(Date.parse(typed))) onChange(new Date(typed).toISOString());
+        const at = fromWallClock(typed ?? "", zone);
+        if (!isNaN(at)) onChange(new Date(at).toISOString());
         setTyped(undefined);
     };
     return (
@@ -87,7 +122,7 @@ function TimeField({ label, value, onChange }: { label: string; value: number; o
             type="datetime-local"
             label={label}
             slotProps={{ inputLabel: { shrink: true } }}
-            value={typed ?? local(value)}
+            value={typed ?? wallClock(value, zone).slice(0, 16)}
             onChange={setTyped}
             onBlur={commit}
             onKeyDown={({ key }) => {
@@ -129,6 +164,12 @@ function Settings({ overview: { fields, tags }, requested }: { overview: Overvie
                 onChange={(one) => setParameters({ aggregate: [one] })}
             />
             <Choice
+                label="Window"
+                value={parameters.get("window") ?? ""}
+                options={[["", "Automatic"], ...LENGTHS.map(({ every, label }) => [every, label] as const)]}
+                onChange={(every) => setParameters({ window: every ? [every] : [] })}
+            />
+            <Choice
                 label="Split by"
                 value={requested.tag ?? ""}
                 options={[["", "(nothing)"], ...tags.keys()]}
@@ -139,8 +180,8 @@ function Settings({ overview: { fields, tags }, requested }: { overview: Overvie
                     label="Series"
                     options={[
                         ...new Set([...requested.values, ...(tags.get(requested.tag) ?? []).slice(0, TAG_VALUES_MAX)]),
-                    ]}
-                    value={requested.values}
+                    ].map(labelOf)}
+                    value={requested.values.map(labelOf)}
                     onChange={(only) => setParameters({ only: only.slice(-SERIES_MAX) })}
                 />
             )}
@@ -151,8 +192,9 @@ function Settings({ overview: { fields, tags }, requested }: { overview: Overvie
                     options={[["", "All"], ...LAST_MINUTES, ...(isCustom ? [["custom", "Custom"] as const] : [])]}
                     onChange={(one) => setParameters({ last: one ? [one] : [], from: [], to: [], zoom: [] })}
                 />
-                <TimeField label="From" value={requested.from} onChange={setBound("from")} />
-                <TimeField label="To" value={requested.to} onChange={setBound("to")} />
+                <TimeField label="From" value={requested.from} zone={requested.zone} onChange={setBound("from")} />
+                <TimeField label="To" value={requested.to} zone={requested.zone} onChange={setBound("to")} />
+                <ZoneChoice value={requested.zone} onChange={(zone) => setParameters({ zone: [zone] })} />
             </Row>
         </Row>
     );
@@ -174,23 +216,25 @@ function Windows({
     return (
         <RemoteData query={query}>
             {({ requested, points }) => {
-                const { field, aggregate, tag, values } = requested;
+                const { field, aggregate, tag, values, window, zone } = requested;
                 const { from, to } = overview.extent;
+                const times = { zone, areDates: areDays(window) };
+                const formatTime = timeFormat({ zone, areDates: overview.areDates });
                 if (points.length === 0)
                     return (
                         <Hint>
                             No values in this range. The data runs from {formatTime(from)} to {formatTime(to)}.
                         </Hint>
                     );
-                const label = `${aggregate} of ${field} per ${duration(stepOf(requested) / 1000)}`;
-                const series = tag === undefined ? [field] : values.map((value) => `${tag}=${value}`);
+                const label = `${aggregate} of ${field} per ${window.label}`;
+                const series = tag === undefined ? [field] : values.map((value) => `${tag}=${labelOf(value)}`);
                 const known = overview.tags.get(tag ?? "")?.length ?? 0;
                 const total = known > TAG_VALUES_MAX ? `over ${count(TAG_VALUES_MAX)}` : count(known);
                 // The first window may begin before the range.
                 const bounds = { from: Math.min(requested.from, Number(points[0]?.x)), to: requested.to };
-                const columns = [
-                    figures<Point>("Time", ({ x }) => Number(x), formatTime),
-                    ...series.map((name, at) => figures<Point>(name, (point) => point.values[at], words)),
+                const columns: Column<Point>[] = [
+                    figures<Point>("Time", ({ x }) => Number(x), timeFormat(times)),
+                    ...series.map((name, at) => ({ name, value: ({ exact }: Point) => exact?.[at] })),
                 ];
                 return (
                     <>
@@ -212,7 +256,7 @@ function Windows({
                                     axis="time"
                                     zoom={{ bounds, onChange: onZoom }}
                                     height="100%"
-                                    formatValue={words}
+                                    times={times}
                                 />
                             </FitToWindow>
                         )}
@@ -220,6 +264,7 @@ function Windows({
                             <Check label="As a table" value={asTable} onChange={setAsTable} />
                             <Hint role="status">
                                 {label}
+                                {zone && ` in ${zone}`}
                                 {overview.time !== undefined && `, by the documents' ${overview.time}`}
                                 {known > values.length && `; ${count(values.length)} of ${total} series`}
                             </Hint>
@@ -251,19 +296,26 @@ export default function SeriesChart({ place }: { place: CollectionPath }) {
                     <Link href={href("data", place.namespace, place.collection, "documents")}>documents</Link>.
                 </Hint>
             );
-        const chosen = seriesRequestOf(parameters, overview, query.dataUpdatedAt);
+        const chosen = selectionOf(parameters, overview, query.dataUpdatedAt);
         if (chosen instanceof Error) return invalid(chosen);
         const zoom = zoomOf(parameters, chosen);
         if (zoom instanceof Error) return invalid(zoom);
-        const requested = { ...chosen, ...zoom.range };
+        const range = zoom.range ?? chosen;
+        const every = parameters.get("window");
+        const window = every
+            ? LENGTHS.find((one) => one.every === every)
+            : usualLength(range, overview.areDates ?? false);
+        if (!window) return invalid(new Error(`There is no window of ${every ?? ""}.`));
+        const requested = { ...chosen, ...zoom.range, window };
+        const obstacle = obstacleOf(requested);
         return (
             <>
                 <Settings overview={overview} requested={requested} />
                 <ZoomButtons zoom={zoom} />
-                {requested.from < requested.to ? (
-                    <Windows onZoom={zoom.onChange} place={place} overview={overview} requested={requested} />
+                {obstacle ? (
+                    <Hint role="alert">{obstacle}</Hint>
                 ) : (
-                    <Hint role="alert">The range has to start before it ends.</Hint>
+                    <Windows onZoom={zoom.onChange} place={place} overview={overview} requested={requested} />
                 )}
             </>
         );

@@ -8,16 +8,14 @@ import { attributes, scaleOf } from "@/results/shapes";
 import type { Point } from "@/ui/Chart";
 import { isNumber, member } from "@/values/json";
 import type { Range } from "@/values/ranges";
+import { hasZone, isDate } from "@/values/times";
+import type { WindowLength } from "./windows";
 
 export const TAG_VALUES_MAX = 1000;
 const TAGS_MAX = 20;
-const WINDOWS_MAX = 400;
-const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
-const STEPS = [
-  ...[1, 5, 15, 30].map((n) => n * SECOND),
-  ...[1, 2, 5, 10, 15, 30].map((n) => n * MINUTE),
-  ...[1, 2, 3, 6, 12].map((n) => n * HOUR),
-];
+const [MINUTE, DAY] = [60_000, 86_400_000];
+
+export type TagValue = string | null;
 
 export interface Overview {
   /** The attribute that holds a document's time; undefined for points. */
@@ -25,8 +23,11 @@ export interface Overview {
   /** The numeric fields, the most informative first. */
   fields: string[];
   extent: Range;
-  /** The first values of each tag, in order. */
-  tags: Map<string, string[]>;
+  /** Whether the times were stored without a zone, and without a time of day. */
+  lacksZone?: boolean;
+  areDates?: boolean;
+  /** The first values of each tag, in order. Null stands for the series that lack it. */
+  tags: Map<string, TagValue[]>;
 }
 
 /** Its range is in Unix milliseconds; `to` is exclusive. */
@@ -35,13 +36,10 @@ export interface SeriesRequest extends Range {
   aggregate: string;
   tag?: string;
   /** The values of the tag that get a line each. */
-  values: string[];
-}
-
-/** The length of the windows that a range is drawn in. */
-export function stepOf({ from, to }: Range): number {
-  const minimum = (to - from) / WINDOWS_MAX;
-  return STEPS.find((step) => step >= minimum) ?? Math.ceil(minimum / DAY) * DAY;
+  values: TagValue[];
+  window: WindowLength;
+  /** Undefined for times without a zone. */
+  zone?: string;
 }
 
 async function points(place: CollectionPath, requested: Omit<Api["PointsQuery"], "collection">, signal: AbortSignal) {
@@ -73,7 +71,7 @@ async function ofDocuments(place: CollectionPath, signal: AbortSignal): Promise<
   const all = attributes(sample);
   const time = all.find((one) => scaleOf(one, sample) === "time")?.name;
   if (time === undefined) return undefined;
-  const [[from, to] = []] = await runQuery<(number | null)[]>(
+  const [[from, to] = []] = await runQuery<unknown[]>(
     "FILTER d.@time != null LET t = DATE_TIMESTAMP(d.@time) COLLECT AGGREGATE a = MIN(t), z = MAX(t) RETURN [a, z]",
     { time: [time] },
   );
@@ -82,14 +80,15 @@ async function ofDocuments(place: CollectionPath, signal: AbortSignal): Promise<
     .filter((one) => scaleOf(one, sample) === "number")
     .map(({ name, value }) => ({ name, whole: sample.every((row) => Number.isInteger(value(row) ?? 0)) }));
   const fields = measured.toSorted((a, b) => Number(a.whole) - Number(b.whole)).map(({ name }) => name);
-  return typeof from === "number" && typeof to === "number"
-    ? { time, fields, extent: { from, to: to + 1 } }
-    : undefined;
+  if (!isNumber(from) || !isNumber(to)) return undefined;
+  const times = sample.map((row) => member(row, time) ?? null).filter((one) => one !== null);
+  const extent = { from: Math.floor(Number(from)), to: Math.floor(Number(to)) + 1 };
+  return { time, fields, extent, lacksZone: !times.some(hasZone), areDates: times.every(isDate) };
 }
 
 const TAG_VALUES = `
 FOR tag IN @tags
-  RETURN [tag, (FOR d IN @@collection FILTER IS_STRING(d[tag]) COLLECT value = d[tag] LIMIT @count RETURN value)]`;
+  RETURN [tag, (FOR d IN @@collection FILTER IS_STRING(d[tag]) || d[tag] == null COLLECT value = d[tag] LIMIT @count RETURN value)]`;
 
 /** Null if there is nothing to draw. */
 export const overviewQuery = (place: CollectionPath) =>
@@ -106,7 +105,7 @@ export const overviewQuery = (place: CollectionPath) =>
       const params = { "@collection": place.collection, tags, count: TAG_VALUES_MAX + 1 };
       return {
         ...found,
-        tags: new Map(await rowsOf<[string, string[]]>(place.namespace, { query: TAG_VALUES, params }, signal)),
+        tags: new Map(await rowsOf<[string, TagValue[]]>(place.namespace, { query: TAG_VALUES, params }, signal)),
       };
     },
   });
@@ -118,18 +117,14 @@ async function windowsOfPoints(
   requested: SeriesRequest,
   signal: AbortSignal,
 ): Promise<Window[]> {
-  const { from, to, field, aggregate, tag, values } = requested;
-  const step = stepOf(requested);
-  const every = step % DAY === 0 ? `${step / DAY}d` : `${step / SECOND}s`;
-  const grouping = tag === undefined ? { by: [] } : { by: [tag], tags: { [tag]: values } };
-  const series = await points(
-    place,
-    { ...grouping, from, to, every, fields: [field], aggregates: [aggregate] },
-    signal,
-  );
+  const { from, to, field, aggregate, tag, values, window, zone } = requested;
+  // No condition selects the series that lack a tag.
+  const tags = tag === undefined || values.includes(null) ? undefined : { [tag]: values };
+  const selection = { by: tag === undefined ? [] : [tag], tags, from, to, fields: [field] };
+  const series = await points(place, { ...selection, every: window.every, zone, aggregates: [aggregate] }, signal);
   return series.flatMap(({ tags, time, values: columns }) => {
     const column = member(columns, `${field}_${aggregate}`) as unknown[] | undefined;
-    return time.map((at, row): Window => [at, member(tags, tag ?? ""), column?.[row]]);
+    return time.map((at, row): Window => [at, member(tags, tag ?? "") ?? null, column?.[row]]);
   });
 }
 
@@ -139,22 +134,24 @@ function windowsOfDocuments(
   requested: SeriesRequest,
   signal: AbortSignal,
 ): Promise<Window[]> {
-  const { from, to, field, aggregate, tag, values } = requested;
+  const { from, to, field, aggregate, tag, values, window, zone = "UTC" } = requested;
+  const start = window.count === 1 ? "DATE_TRUNC(t, @unit, @zone)" : `DATE_ROUND(t, ${window.count}, @unit, @zone)`;
   const query = `
 FOR d IN @@collection
   FILTER d.@time != null && IS_NUMBER(d.@field) ${tag === undefined ? "" : "&& d.@tag IN @values"}
   LET t = DATE_TIMESTAMP(d.@time)
   FILTER t >= @from && t < @to
-  COLLECT start = FLOOR(t / @step) * @step, line = ${tag === undefined ? "null" : "d.@tag"}
+  COLLECT start = ${start}, line = ${tag === undefined ? "null" : "d.@tag"}
     AGGREGATE a = AVG(d.@field), lo = MIN(d.@field), hi = MAX(d.@field), s = SUM(d.@field), n = COUNT()
-  RETURN [start, line, {"avg": a, "min": lo, "max": hi, "sum": s, "count": n}[@aggregate]]`;
+  RETURN [DATE_TIMESTAMP(start), line, {"avg": a, "min": lo, "max": hi, "sum": s, "count": n}[@aggregate]]`;
   const params = {
     "@collection": place.collection,
     time: [time],
     field: [field],
     from,
     to,
-    step: stepOf(requested),
+    unit: window.unit,
+    zone,
     aggregate,
   };
   return rowsOf(
@@ -173,13 +170,12 @@ export const windowsQuery = (place: CollectionPath, time: string | undefined, re
         ? windowsOfPoints(place, requested, signal)
         : windowsOfDocuments(place, time, requested, signal));
       const lines = requested.tag === undefined ? [undefined] : requested.values;
-      const found = [...Map.groupBy(windows, ([at]) => at)].map(([x, here]) => ({
-        x,
-        values: lines.map((line) => {
-          const value = here.find(([, of]) => line === undefined || of === line)?.[2];
-          return isNumber(value) ? Number(value) : null;
-        }),
-      }));
+      const found = [...Map.groupBy(windows, ([at]) => at)].flatMap(([x, here]) => {
+        const exact = lines.map((line) => here.find(([, of]) => line === undefined || of === line)?.[2]);
+        return exact.some(isNumber)
+          ? { x, exact, values: exact.map((one) => (isNumber(one) ? Number(one) : null)) }
+          : [];
+      });
       return { requested, points: found.sort((a, b) => a.x - b.x) };
     },
   });

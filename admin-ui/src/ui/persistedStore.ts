@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import { persist, type PersistStorage, type StorageValue } from "zustand/middleware";
 import { useSession } from "@/api/session";
-import { notify } from "@/ui/notices";
+import { notify } from "./notices";
 
 const PAUSE_MS = 1000;
 
