@@ -140,7 +140,7 @@ class IndexBuildResumer(Resumer):
             if (failure := index.failure or (index.violation if index.is_built else None)) is not None:
                 raise JobFailedError(failure.detail)
             if index in _unchecked(collection):
-                checked = await check_vectors(self._gateway, collection, index, execution.checkpoint)
+                checked = await check_vectors(self._gateway, collection, index, execution)
                 async with self._catalog_lock:
                     await indexes.advance(self._catalog, collection, index, checked)
                 continue

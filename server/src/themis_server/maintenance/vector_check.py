@@ -9,7 +9,9 @@ from msgspec.structs import replace
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.facade import Gateway
-from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
+from themis_server.jobs.execution import Execution
+from themis_server.maintenance.routed_indexes.range_scan import RangeScan
+from themis_server.maintenance.routed_indexes.targets import handle_of
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import BuildFailure, IndexRecord
 from themis_server.storage import values
@@ -17,12 +19,16 @@ from themis_server.storage import values
 _EXAMPLES_MAX: Final = 10
 
 
-async def check_vectors(gateway: Gateway, collection: Collection, index: IndexRecord, pace: Pace) -> IndexRecord:
+async def check_vectors(
+    gateway: Gateway, collection: Collection, index: IndexRecord, execution: Execution
+) -> IndexRecord:
     """Return the index as checked, with what was found as its `violation`; raises `ThemisServerError`."""
     service, attribute = gateway.transaction_service, index.vector_attribute
     await service.fence(collection, gateway.catalog_sync.catalog.revision)  # from here on, writers refuse such vectors
-    scan, count, examples = RangeScan(service.shards, collection.id, None, pace), 0, list[str]()
+    total = sum((await gateway.scanner.count(handle_of(collection)))[0].values())
+    scan, count, examples = RangeScan(service.shards, collection.id, None, execution.checkpoint), 0, list[str]()
     while not scan.is_finished:
+        execution.report(min(scan.rows_read, total), total, "checking the vectors")
         for uuid, stored in sorted(await scan.read()):
             if (problem := attribute.problem(values.document_of(stored))) is not None:
                 count += 1
