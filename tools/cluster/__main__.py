@@ -7,7 +7,7 @@ import json
 import os
 import signal
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from tools import tree
@@ -15,6 +15,16 @@ from tools.cluster import acting, etcd, forming, process, report, state
 from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
 
 DEFAULT = tree.CACHE / "cluster"
+_SHAPE = {
+    "nodes": "has {} data nodes",
+    "read_replicas": "has {} read replicas",
+    "base_port": "begins at port {}",
+    "shards": "started with {} shards",
+    "hosts": "has --hosts {}",
+    "metadata": "has --metadata {}",
+    "etcd_members": "has {} etcd members",
+}
+"""The flags of `up` that only a new cluster can follow."""
 _ACTIONS = {
     "stop": "stop a node gracefully, transferring its leaderships first",
     "start": "start a node (or etcd) that was stopped or killed",
@@ -56,17 +66,12 @@ def parser() -> argparse.ArgumentParser:
         "--port",
         metavar="N",
         type=int,
-        default=8080,
         help="client port of the first node (default: 8080)",
     )
-    up.add_argument(
-        "--shards", metavar="N", type=int, default=0, help="shards that a new cluster starts with (default: 1)"
-    )
-    up.add_argument("--metadata", choices=("embedded", "etcd"), default="embedded", help="metadata store")
-    up.add_argument(
-        "--etcd-members", metavar="N", type=int, default=1, help="number of etcd members to start (default: 1)"
-    )
-    up.add_argument("--hosts", choices=("one", "each"), default="one", help="one shared IP address, or one per node")
+    up.add_argument("--shards", metavar="N", type=int, help="shards that a new cluster starts with (default: 1)")
+    up.add_argument("--metadata", choices=("embedded", "etcd"), help="metadata store (default: embedded)")
+    up.add_argument("--etcd-members", metavar="N", type=int, help="number of etcd members to start (default: 1)")
+    up.add_argument("--hosts", choices=("one", "each"), help="one shared IP address (default), or one per node")
     up.add_argument(
         "--encrypted", action="store_true", help="encrypt each node of a new cluster, with keys in DIR/keys"
     )
@@ -76,7 +81,7 @@ def parser() -> argparse.ArgumentParser:
         metavar="SECTION.KEY=VALUE",
         action="append",
         default=[],
-        help="override a setting on all nodes",
+        help="override a setting on all nodes; running ones restart",
     )
     status = add("status", "show the nodes and the shards", _status)
     status.add_argument("-o", "--output", choices=("table", "json"), default="table", help="output format")
@@ -96,47 +101,42 @@ def _absolute(text: str) -> Path:
 
 
 def _up(options: argparse.Namespace) -> int:
-    _refuse_other_cluster(options)
+    given = {name: value for name in _SHAPE if (value := getattr(options, name)) is not None}
     plan = forming.Plan(
         directory=options.data,
-        nodes=3 if options.nodes is None else options.nodes,
-        read_replicas=options.read_replicas or 0,
-        base_port=options.base_port,
-        shards=options.shards,
-        hosts=options.hosts,
-        metadata=options.metadata,
-        etcd_members=options.etcd_members,
         encrypted=options.encrypted,
         settings=dict(_setting(text) for text in options.settings),
+        **{"shards": 0, **given},
     )
-    if plan.nodes < 1 or plan.read_replicas < 0:
+    known = state.load(options.data) if (options.data / state.FILE).exists() else None
+    if known is not None and known.whole:  # an incomplete cluster is re-created
+        _refuse_other_cluster(known, given, is_encrypted=options.encrypted)
+    elif plan.nodes < 1 or plan.read_replicas < 0:
         raise ClusterError("A cluster needs at least one node.")
-    if plan.etcd_members < 1:
-        raise ClusterError("etcd needs at least one member.")
+    elif "etcd_members" in given and (plan.metadata != "etcd" or plan.etcd_members < 1):
+        raise ClusterError("--etcd-members needs --metadata etcd, and at least one member.")
     print("\n" + report.table(report.collect(forming.up(plan, _say))))
     return 0
 
 
-def _refuse_other_cluster(options: argparse.Namespace) -> None:
-    """Reject options that conflict with the existing cluster, which restarts unchanged."""
-    if not (options.data / state.FILE).exists():
-        return
-    known = state.load(options.data)
-    if not known.whole:  # an incomplete cluster is re-created
-        return
-    remedy = (
-        "and `up` only restarts it. Create another with --data DIR, or remove this one first: ./themis cluster down "
-        "--delete"
-    )
-    if options.encrypted and not all("encryption.key_file" in node.settings for node in known.nodes):
-        raise ClusterError(f"The cluster in {options.data} is not encrypted, {remedy}")
-    kinds = [node.settings["node.kind"] for node in known.nodes]
-    for asked, has, what in (
-        (options.nodes, kinds.count("data"), "data nodes"),
-        (options.read_replicas, kinds.count("read_replica"), "read replicas"),
-    ):
-        if asked not in (None, has):
-            raise ClusterError(f"The cluster in {options.data} has {has} {what}, not {asked}, {remedy}")
+def _refuse_other_cluster(known: ClusterState, given: Mapping[str, object], *, is_encrypted: bool) -> None:
+    """Reject flags that describe another cluster than the existing one."""
+    remedy = f"and `up` only restarts it. {forming.RECREATE}"
+    if is_encrypted and not all("encryption.key_file" in node.settings for node in known.nodes):
+        raise ClusterError(f"The cluster in {known.dir} is not encrypted, {remedy}")
+    first, kinds = known.nodes[0], [node.settings["node.kind"] for node in known.nodes]
+    shape = {
+        "nodes": kinds.count("data"),
+        "read_replicas": kinds.count("read_replica"),
+        "base_port": first.client_port,
+        "shards": int(first.settings.get("shards.count", 1)),
+        "hosts": "one" if first.client_host == process.HOST else "each",
+        "metadata": known.metadata,
+        "etcd_members": len(known.etcd),
+    }
+    for name, asked in given.items():
+        if asked != shape[name]:
+            raise ClusterError(f"The cluster in {known.dir} {_SHAPE[name].format(shape[name])}, not {asked}, {remedy}")
 
 
 def _setting(text: str) -> tuple[str, str]:

@@ -14,7 +14,7 @@ from http import HTTPStatus
 from typing import Any
 
 from tools.cluster import forming, process
-from tools.cluster.state import ClusterError, ClusterState, NodeState
+from tools.cluster.state import NEEDS_TOKEN, ClusterError, ClusterState, NodeState
 from tools.waiting import wait_for
 
 _SIGNALS = {
@@ -66,6 +66,8 @@ def _lead(cluster: ClusterState, shard: str, node_id: str) -> None:
     asked = next((node for node in cluster.nodes if process.alive(node) and not process.paused(node)), None)
     if asked is None:
         raise ClusterError("no node is running")
+    if process.refuses(asked):
+        raise ClusterError(NEEDS_TOKEN)
     path = f"/api/admin/shards/{shard}/transfer-leader"
     why = ""
 

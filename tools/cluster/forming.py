@@ -22,10 +22,17 @@ from tools.cluster.state import FILE, ClusterError, ClusterState, EtcdState, Nod
 from tools.waiting import wait_for
 
 _SETTLED_TIMEOUT_S = 120.0
+_SETTLED_POLL_S = 0.2
 PEER_OFFSET = 1000
 _TOKEN_TTL_S = 3600
+RECREATE = "Create another with --data DIR, or remove this one first: ./themis cluster down --delete"
 _CLUSTER = "themis"
 _KEYS = "keys"
+_FIXED = frozenset(
+    {"node.id", "node.cluster", "node.data_dir", "node.kind", "http.host", "http.port", "peer.host", "peer.port"}
+    | {"shards.count", "shards.replicas", "shards.virtual_nodes", "metadata.store", "cluster.join"}
+)
+"""The settings that identify a node, or that only a new cluster reads."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,7 +65,7 @@ class Plan:
 
 
 def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
-    """Restart the cluster in the plan's directory, or create it if there is none.
+    """Restart the cluster in the plan's directory with the plan's settings, or create it if there is none.
 
     Args:
         plan: The desired cluster.
@@ -70,12 +77,31 @@ def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
     if (plan.directory / FILE).exists():
         known = load(plan.directory)
         if known.whole:
+            _apply(known, plan.settings, say)
             start_again(known, say)
             return known
         say("The existing cluster is incomplete; re-creating it.")
         end_all(known)
         delete(known)
     return form(plan, say)
+
+
+def _apply(state: ClusterState, settings: Mapping[str, str], say: Callable[[str], None]) -> None:
+    """Change settings of all nodes, and restart those that run, one at a time. Nothing changes if one is invalid."""
+    changed = [node for node in state.nodes if not settings.items() <= node.settings.items()]
+    for node in changed:
+        if fixed := [name for name in _FIXED & settings.keys() if settings[name] != node.settings.get(name)]:
+            raise ClusterError(f"{min(fixed)} cannot be changed in the cluster in {state.dir}. {RECREATE}")
+        process.check_settings(node, {**node.settings, **settings})
+    for node in changed:
+        node.settings |= settings
+        state.save()
+        if process.alive(node):
+            process.stop(node)
+            process.spawn(node)
+            state.save()
+            process.wait_ready(node)
+            say(f"{node.id} has restarted with the new settings")
 
 
 def form(plan: Plan, say: Callable[[str], None]) -> ClusterState:
@@ -161,8 +187,12 @@ def start_again(state: ClusterState, say: Callable[[str], None]) -> None:
 
 
 def wait_whole(state: ClusterState, timeout_s: float = _SETTLED_TIMEOUT_S) -> None:
-    """Wait until every shard has a leader and all its replicas, and every running node knows that."""
+    """Wait until every shard has a leader and all its replicas, and every running node knows that.
+
+    A node that refuses to show its shards need only have caught up.
+    """
     running = [node for node in state.nodes if process.alive(node)]
+    refusing = {node.id for node in running if process.refuses(node)}
     why = "no node responds"
 
     def whole() -> bool:
@@ -170,20 +200,23 @@ def wait_whole(state: ClusterState, timeout_s: float = _SETTLED_TIMEOUT_S) -> No
         for node in running:
             if not process.alive(node):
                 raise ClusterError(process.failure(node))
-            lacking = _lacking(node, state)
+            if node.id in refusing:
+                lacking = "" if process.has_caught_up(node) else "it has not caught up"
+            else:
+                lacking = _lacking(node, state)
             if lacking:
                 why = f"{node.id}: {lacking}"
                 return False
         return True
 
-    wait_for(whole, "the cluster to be fully replicated", timeout_s, process.POLL_S, details=lambda: why)
+    wait_for(whole, "the cluster to be fully replicated", timeout_s, _SETTLED_POLL_S, details=lambda: why)
 
 
 def _lacking(node: NodeState, state: ClusterState) -> str:
     """Describe what is missing in a node's view of the cluster; empty if nothing is."""
     topology = process.ask_json(node, "/topology")
     if topology is None:
-        return "it does not respond, or it enforces access and THEMIS_TOKEN holds no operator's token"
+        return "it does not respond"
     missing = {other.id for other in state.nodes} - {known["node_id"] for known in topology["nodes"]}
     if missing:
         return f"its topology lacks {', '.join(sorted(missing))}"

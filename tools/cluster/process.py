@@ -65,6 +65,16 @@ def clean_environment() -> dict[str, str]:
     return {name: value for name, value in os.environ.items() if not name.startswith("THEMIS_")}
 
 
+def check_settings(node: NodeState, settings: Mapping[str, str]) -> None:
+    """Raise `ClusterError` if a node would not start with some settings."""
+    program, _, *flags = start_command(node.program, settings)
+    environment = os.environ | node_defaults.environment(node.program) | node.environment
+    command = [program, "config", "print", *flags]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise ClusterError(f"Nothing was changed, because {node.id} would not start: {done.stderr.strip()}")
+
+
 def spawn(node: NodeState) -> None:
     """Start a node of a cluster and record its process in `node`, without waiting for readiness."""
     command = [*node.wrapper, *start_command(node.program, node.settings)]
@@ -296,3 +306,15 @@ def ask_json(node: NodeState, path: str) -> Any:
         return json.loads(body) if status == httpx.codes.OK else None
     except (ConnectionError, ValueError):
         return None
+
+
+def refuses(node: NodeState) -> bool:
+    """Whether a node enforces access, and THEMIS_TOKEN holds no operator's token. Its audit log records a refusal."""
+    with contextlib.suppress(ConnectionError):
+        return ask(node, "GET", f"/api/admin/nodes/{node.id}")[0] in (httpx.codes.UNAUTHORIZED, httpx.codes.FORBIDDEN)
+    return False
+
+
+def has_caught_up(node: NodeState) -> bool:
+    """Whether a node has rejoined its cluster. It tells anybody."""
+    return answers(f"{node.endpoint}/health/ready?caught_up=true", node.client_ca)

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence, Set
 from typing import Any
 
 from tools.cluster import etcd, process
-from tools.cluster.state import ClusterState, EtcdState, NodeState, Program
+from tools.cluster.state import NEEDS_TOKEN, ClusterState, EtcdState, NodeState, Program
 
 
 def collect(state: ClusterState) -> dict[str, Any]:
@@ -18,8 +18,10 @@ def collect(state: ClusterState) -> dict[str, Any]:
     known = {node["node_id"]: node for node in topology["nodes"]} if topology else {}
     shards = _led_by(topology["shards"] if topology else [], {node.id for node in state.nodes if _runs(node)})
     wanted = min(state.replicas, sum(node.get("kind", "data") == "data" for node in known.values()))
+    asked = next(filter(_runs, state.nodes), None)
     return {
         "dir": state.dir,
+        "refused": topology is None and asked is not None and process.refuses(asked),
         "metadata": state.metadata,
         "epoch": topology["epoch"] if topology else None,
         "nodes": [_node(node, known.get(node.id, {}), shards) for node in state.nodes],
@@ -71,12 +73,16 @@ def _node(node: NodeState, known: Mapping[str, Any], shards: Sequence[Mapping[st
         "pid": node.pid if running != "stopped" else None,
         "process": running,
         "state": known.get("state"),
-        "health": known.get("health") if running == "running" else "down",
+        "health": (known.get("health") or _readiness(node)) if running == "running" else "down",
         "leads": sum(shard["leader"] == node.id for shard in shards),
         "votes_in": roles.count("voter"),
         "learns": roles.count("learner"),
         "log": node.log,
     }
+
+
+def _readiness(node: NodeState) -> str:
+    return "ready" if process.has_caught_up(node) else "not ready"
 
 
 def table(document: Mapping[str, Any]) -> str:
@@ -89,9 +95,7 @@ def table(document: Mapping[str, Any]) -> str:
             str(node["pid"] or "-"),
             node["health"] or node["state"] or "-",
             node["endpoint"],
-            str(node["leads"]),
-            str(node["votes_in"]),
-            str(node["learns"]),
+            *["-" if document["epoch"] is None else str(node[name]) for name in ("leads", "votes_in", "learns")],
         )
         for node in document["nodes"]
     ]
@@ -113,7 +117,7 @@ def table(document: Mapping[str, Any]) -> str:
     lines.append("")
     shards = document["shards"]
     if document["epoch"] is None:
-        lines.append("No node responds.")
+        lines.append(NEEDS_TOKEN if document["refused"] else "No node responds.")
         return "\n".join(lines)
     lines.append(f"{shards['count']} shards, topology epoch {document['epoch']}, metadata {document['metadata']}")
     for name, what in (("without_leader", "without a leader"), ("under_replicated", "with replicas missing")):

@@ -10,6 +10,7 @@ from typing import Protocol, TypeVar
 import msgspec
 
 FILE = "cluster.json"
+NEEDS_TOKEN = "The cluster enforces access. To see or change its shards, set THEMIS_TOKEN to an operator's token."
 _FORMAT = 1
 
 

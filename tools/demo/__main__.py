@@ -13,6 +13,7 @@ import threading
 import time
 import webbrowser
 from collections.abc import Callable, Coroutine
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from types import FrameType
@@ -91,6 +92,10 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
 def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     plan = forming.Plan(directory=data, nodes=nodes, shards=0, base_port=port, replicas=min(nodes, 3))
+    if not plan.encrypted:  # which would need a backup key
+        plan = replace(
+            plan, settings={"backup.destination": str(data.absolute() / "backups"), "backup.interval_s": "86400"}
+        )
     try:
         cluster = forming.up(plan, lambda line: print(line, flush=True))
         print(

@@ -12,7 +12,7 @@ import pytest
 from tools import ports
 from tools.cluster import forming, process
 from tools.cluster.__main__ import main, parser
-from tools.cluster.state import ClusterError, NodeState
+from tools.cluster.state import ClusterError, NodeState, load
 
 
 @pytest.fixture
@@ -96,6 +96,48 @@ def test_another_number_of_nodes_than_a_cluster_has_is_refused(
     assert main([*again, "--nodes", "1"]) == 0
     assert main(again) == 0, "who names no number wants the cluster that is there"
     assert main(["down", "--data", str(plan.directory)]) == 0
+
+
+@pytest.mark.parametrize(
+    ("flags", "reason"),
+    [
+        ("--port 1", "begins at port"),
+        ("--shards 2", "started with 8 shards, not 2"),
+        ("--hosts each", "has --hosts one, not each"),
+        ("--metadata etcd", "has --metadata embedded, not etcd"),
+        ("--etcd-members 3", "has 0 etcd members, not 3"),
+        ("--set shards.count=2", "shards.count cannot be changed"),
+    ],
+)
+def test_no_flag_is_ignored_on_an_existing_cluster(
+    plan: forming.Plan, capsys: pytest.CaptureFixture[str], flags: str, reason: str
+) -> None:
+    forming.stop_all(forming.up(plan, say))
+
+    assert main(["up", "--data", str(plan.directory), *flags.split()]) == 1
+    assert reason in capsys.readouterr().err
+
+
+@pytest.mark.slow
+def test_a_new_setting_restarts_the_nodes_unless_it_is_invalid(
+    plan: forming.Plan, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (before,) = forming.up(plan, say).nodes
+    again = ["up", "--data", str(plan.directory), "--set"]
+    try:
+        assert main([*again, "log.level=loud"]) == 1
+        assert "log.level" in capsys.readouterr().err
+        assert load(plan.directory).nodes == [before]
+        assert process.alive(before)
+
+        assert main([*again, "log.level=debug"]) == 0
+        (after,) = load(plan.directory).nodes
+        assert (after.settings["log.level"], process.alive(after), process.alive(before)) == ("debug", True, False)
+
+        assert main([*again, "log.level=debug"]) == 0
+        assert process.alive(after)
+    finally:
+        forming.end_all(load(plan.directory))
 
 
 def test_a_copy_of_a_cluster_is_not_taken_for_it(plan: forming.Plan, capsys: pytest.CaptureFixture[str]) -> None:
